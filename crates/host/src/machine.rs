@@ -71,6 +71,7 @@ pub fn options(commands: Vec<Command>, node: NodeId, name: &str, processors: Opt
         group,
         limits: Limits::USUAL,
         cpu: Cpu::usual(),
+        has_whole_vdso: false,
         preempts: true,
         patience: u32::try_from(patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
         output_max: Some(16 << 20),

@@ -166,7 +166,9 @@ impl Process for Supervised {
                 Event::Line(Channel::Out, line) => Output::Line(line),
                 Event::Line(Channel::Error, line) => Output::Log(line),
                 Event::Line(Channel::Report, line) => Output::Assertion(line),
-                Event::GuestLine(..) | Event::GuestEnded(..) => unreachable!("the program is alone"),
+                Event::GuestLine(..) | Event::GuestEnded(..) | Event::Reached(_) => {
+                    unreachable!("the program is alone")
+                }
                 Event::Disk(request) => Output::Disk(request),
             })
         };

@@ -50,6 +50,7 @@ impl Prepared {
     pub(crate) fn migrated(self) -> Self {
         match &self.schedule {
             _ if self.scenario.file.lenient => self,
+            Some(_) if self.runs_servers() && self.scenario.file.is_of_release() => self.with_former_engine(),
             Some(_) if self.protocol().former_behaviours.is_empty() => self,
             Some(_) => self.with_best_fit(),
             None => self.with_recorded_digest(),
@@ -61,7 +62,6 @@ impl Prepared {
         let file = &self.scenario.file;
         let repeats = |fault: &Fault| fault.timing.every.is_some() || fault.timing.whenever.is_some();
         let is_for_follower = |fault: &Fault| fault.targets().iter().any(|(target, _)| *target == Target::Follower);
-        let has_outsiders = || !self.protocol().is_external || !self.config.harness(file.nodes).peers.is_empty();
         let difference = if self.protocol().uses_salt {
             "all seeds place the keys in the same way"
         } else if file.disk.budget.is_none() && file.faults.iter().any(Fault::damages_named_disks) {
@@ -70,12 +70,18 @@ impl Prepared {
             "a slow node answers at once, and rests afterwards"
         } else if file.faults.len() > 1 || file.faults.iter().any(repeats) {
             "a fault can cut another one short"
-        } else if file.faults.iter().any(is_for_follower) && has_outsiders() {
+        } else if self.runs_servers() {
+            "the start of a driver and `gettimeofday` take turns"
+        } else if file.faults.iter().any(is_for_follower) && !self.protocol().is_external {
             "a `follower` can be any node but the leader"
         } else {
             return None;
         };
         Some(FormerBehaviour { revision: Revision::Fourth, difference, is_mistake: false })
+    }
+
+    fn runs_servers(&self) -> bool {
+        self.protocol().is_external && self.config.harness(self.scenario.file.nodes).runs_servers
     }
 
     /// Returns whether an earlier release has saved this scenario with a seed, for example as a branch.

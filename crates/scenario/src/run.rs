@@ -50,6 +50,8 @@ impl Prepared {
     pub fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
         let monitor = Rc::new(Monitor {
             logs_details: options.details,
+            uses_snapshots: options.snapshots,
+            is_former: self.former.is_some(),
             progress: options.progress,
             inspection: options.inspection.clone(),
             ..Monitor::default()
@@ -72,6 +74,7 @@ impl Prepared {
 
         let mut run = self.judged(outcome);
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
+        run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
         run.observations.obstacle = monitor.obstacle.take();
         run.observations.host_inputs = monitor.host_inputs.take();
         run.observations.inputs = monitor.inputs.take().unwrap_or_default();

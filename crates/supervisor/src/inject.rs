@@ -38,7 +38,8 @@ impl Thread {
     }
 
     /// Makes a thread that has stopped before a call make another one first, which must not block.
-    pub fn inject(&self, number: i64, [rdi, rsi, rdx, r10]: [u64; 4]) -> nix::Result<u64> {
+    pub fn inject<const N: usize>(&self, number: i64, arguments: [u64; N]) -> nix::Result<u64> {
+        let [rdi, rsi, rdx, r10, r8, r9] = std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
         let own = self.call.expect("the thread has stopped before a call").registers;
         let proceed = |registers, stops_after_call| {
             ptrace::setregs(self.id, registers)?;
@@ -49,7 +50,7 @@ impl Thread {
         // No handler of a signal may run in between.
         crate::copies::await_closes();
         let mask = sys::change_mask(self.id, |_| u64::MAX)?;
-        proceed(libc::user_regs_struct { orig_rax: number as u64, rdi, rsi, rdx, r10, ..own }, true)?;
+        proceed(libc::user_regs_struct { orig_rax: number as u64, rdi, rsi, rdx, r10, r8, r9, ..own }, true)?;
         let result = ptrace::getregs(self.id)?.rax as i64;
         proceed(rewound(own), false)?;
         sys::change_mask(self.id, |_| mask)?;

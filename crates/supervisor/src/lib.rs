@@ -20,6 +20,7 @@
 //! | `failpoints`, `places` | stop a program at a call; name that call |
 //! | `stack`, `binary` | the callers of a call, and the functions in their files |
 //! | `autopsy`, `backtrace`, `core_file` | the stacks and the memory of a process that crashes or is inspected |
+//! | `snapshot` | saves a process that has warmed up, and rebuilds it in another |
 //! | `calls` | the simulated calls |
 //! | `socket`, `sockets`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
 //! | `stdin`, `output`, `volatile` | what the caller gives and learns; the unsteady files of `/proc` |
@@ -57,6 +58,7 @@ mod places;
 mod program;
 mod report;
 mod scheduler;
+mod snapshot;
 mod socket;
 mod sockets;
 mod spin;
@@ -82,5 +84,5 @@ pub use machine::{
 };
 pub use output::{Channel, Crash, Exit, Output, Status};
 pub use socket::SharedNetwork;
-pub use supervisor::Supervisor;
+pub use supervisor::{Supervisor, WarmUp};
 pub use table::{SYSTEM_CALLS, Treatment};

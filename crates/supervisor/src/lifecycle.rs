@@ -48,8 +48,10 @@ pub fn executed(program: &mut Program, index: usize) -> nix::Result<()> {
     program.tasks.retry_locks();
     spin::arm(process, &program.monitor)?;
     instructions::trap_in_program(process);
-    let (cpu, entropy) = (program.machine.options.cpu, program.entropy(process));
-    vdso::install(process, [entropy.next_word(), entropy.next_word()], cpu)
+    program.executions += u32::from(process == program.first_process);
+
+    let entropy = program.entropy(process);
+    vdso::install(process, [entropy.next_word(), entropy.next_word()], &program.machine.options)
 }
 
 pub fn remove_thread(tasks: &mut Tasks, index: usize) {

@@ -272,6 +272,11 @@ impl Machine {
         self.times.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Returns how often its own files have changed.
+    pub fn changes(&self) -> u64 {
+        self.times().changes
+    }
+
     pub(crate) fn feed(&self) -> MutexGuard<'_, Option<PipeWriter>> {
         self.feed.lock().unwrap_or_else(PoisonError::into_inner)
     }

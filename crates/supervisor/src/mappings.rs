@@ -7,6 +7,7 @@ use nix::unistd::Pid;
 use std::ops::Range;
 
 /// A line of proc_pid_maps(5).
+#[derive(Clone)]
 pub struct Mapping {
     pub addresses: Range<u64>,
     pub is_shared: bool,
@@ -53,6 +54,11 @@ impl Mapping {
     /// Returns the path of its file on the machine.
     pub fn path(&self) -> Option<&str> {
         self.path.starts_with('/').then_some(&self.path)
+    }
+
+    /// Returns its path, or the kernel's name for it, such as `[heap]`.
+    pub fn name(&self) -> &str {
+        &self.path
     }
 
     /// Returns the path under which the host reaches the file, if there is one.

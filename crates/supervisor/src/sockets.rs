@@ -17,11 +17,17 @@ pub struct Sockets {
     shown_version: u64,
     /// Those that are on their way to another process, which keeps them open.
     pub in_transit: Vec<Rc<Descriptor>>,
+    /// Whether the program has tried to connect or to send.
+    pub has_called_out: bool,
 }
 
 impl Sockets {
     pub fn new(network: SharedNetwork) -> Sockets {
-        Sockets { network, open: Vec::new(), shown_version: 0, in_transit: Vec::new() }
+        Sockets { network, open: Vec::new(), shown_version: 0, in_transit: Vec::new(), has_called_out: false }
+    }
+
+    pub fn is_any_open(&self) -> bool {
+        self.open.iter().any(|socket| socket.strong_count() > 0)
     }
 
     pub fn add(&mut self, socket: Socket) -> Rc<Descriptor> {

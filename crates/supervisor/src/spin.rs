@@ -16,7 +16,7 @@ use crate::memory::SECOND;
 use crate::program::Program;
 use crate::thread::{self, Thread};
 use crate::tracer::Next;
-use crate::watchdog::Look;
+use crate::watchdog::{self, Look};
 use crate::{mappings, scheduler, sys};
 use nix::libc::{self, SIGTRAP};
 use nix::sys::ptrace;
@@ -108,6 +108,7 @@ fn step_through(program: &mut Program, index: usize, look: Look) -> nix::Result<
 
     let is_alone = program.tasks.threads.len() == 1 && !program.timers.is_any_set();
     if let Some(address) = sample.finish_idle_loop()? {
+        watchdog::note_spin();
         if is_alone {
             give_up(program, index, Some(address), "spins forever");
         } else {
@@ -126,6 +127,7 @@ fn step_through(program: &mut Program, index: usize, look: Look) -> nix::Result<
         _ => return Ok(Next::Continues),
     };
 
+    watchdog::note_spin();
     let how = format!("computes for {} s", program.machine.options.patience);
     give_up(program, index, point.as_ref().map(|point| point.address), &how);
     if let Some(point) = point {

@@ -1,5 +1,7 @@
 //! The interface of a running program, and the loop that gives its threads their turns.
 
+mod warm_up;
+
 use crate::calls::{self, Action, After};
 use crate::failpoints::Exposure;
 use crate::guests::GuestId;
@@ -20,6 +22,8 @@ use splitbrain_core::node::{Nanos, NodeId, Stream};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+
+pub use warm_up::WarmUp;
 
 /// A running program. Dropping it kills all its processes, which closes their sockets.
 pub struct Supervisor {
@@ -178,14 +182,18 @@ impl Supervisor {
         self.program.sockets.network.borrow_mut().advance(now);
         self.exposure.thaw(&mut self.program.tasks);
 
-        let status = self.run_until(horizon);
+        let status = self.run_until(horizon, |_| false);
         // The disk may be full in the next step.
         self.program.files.has_space = None;
         (std::mem::take(&mut self.program.outbox.outputs), status)
     }
 
-    fn run_until(&mut self, horizon: u64) -> Status {
+    /// Also returns if `is_far_enough` holds between two turns.
+    fn run_until(&mut self, horizon: u64, mut is_far_enough: impl FnMut(&Program) -> bool) -> Status {
         loop {
+            if is_far_enough(&self.program) {
+                return Status::Waits(None);
+            }
             if let Some(status) = self.reason_to_stop(horizon) {
                 return status;
             }

@@ -11,7 +11,7 @@ use nix::unistd::Pid;
 pub struct Tasks {
     pub threads: Vec<Thread>,
     pub processes: Vec<Process>,
-    threads_created: u32,
+    pub threads_created: u32,
 }
 
 impl Tasks {

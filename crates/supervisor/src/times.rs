@@ -25,16 +25,21 @@ impl Times {
 }
 
 #[derive(Default)]
-pub struct FileTimes(BTreeMap<Identity, Times>);
+pub struct FileTimes {
+    of_files: BTreeMap<Identity, Times>,
+    /// The number of changes so far.
+    pub changes: u64,
+}
 
 impl FileTimes {
     pub fn get(&self, file: Identity) -> Option<Times> {
-        self.0.get(&file).copied()
+        self.of_files.get(&file).copied()
     }
 
     /// Notes that a file is new, or that its status has changed.
     pub fn change(&mut self, file: Identity, now: i128) -> &mut Times {
-        let times = self.0.entry(file).or_insert(Times::all(now));
+        self.changes += 1;
+        let times = self.of_files.entry(file).or_insert(Times::all(now));
         times.changed = now;
         times
     }

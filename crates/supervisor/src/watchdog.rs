@@ -14,6 +14,10 @@ use std::time::Duration;
 /// The time between two inspections, and the unit of the times in `/proc`.
 const TICK: Duration = Duration::from_millis(10);
 
+/// Most programs never spin, and a look costs as much as several ticks. So looks begin this late until one has spun.
+const TICKS_BEFORE_A_SPIN: u64 = 25;
+static HAS_SEEN_A_SPIN: AtomicBool = AtomicBool::new(false);
+
 static WATCHED: Mutex<Vec<Weak<Watch>>> = Mutex::new(Vec::new());
 
 /// Why the watchdog has killed a thread.
@@ -100,7 +104,9 @@ impl Watch {
         }
 
         // Each look takes time, so they become rarer.
-        if turn.may_stop && turn.look.is_none() && !sleeps && computed > (4 * turn.looked_at).min(self.patience) {
+        let earliest = if HAS_SEEN_A_SPIN.load(Relaxed) { 0 } else { TICKS_BEFORE_A_SPIN };
+        let is_due = computed > (4 * turn.looked_at).max(earliest).min(self.patience);
+        if turn.may_stop && turn.look.is_none() && !sleeps && is_due {
             let look = match std::mem::replace(&mut turn.looked_at, computed) {
                 _ if computed > self.patience => Look::Last,
                 0 => Look::First,
@@ -109,6 +115,10 @@ impl Watch {
             turn.look = sys::interrupt(thread).is_ok().then_some(look);
         }
     }
+}
+
+pub fn note_spin() {
+    HAS_SEEN_A_SPIN.store(true, Relaxed);
 }
 
 fn patrol() {

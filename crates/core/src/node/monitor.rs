@@ -20,6 +20,11 @@ pub struct Monitor {
     pub work: Cell<u64>,
     /// Whether nodes log every detail, such as each system call. Only logs may depend on this.
     pub logs_details: bool,
+    /// Whether snapshots may replace the starts of programs. Nothing but the real time may depend on this.
+    pub uses_snapshots: bool,
+    pub has_used_snapshot: Cell<bool>,
+    /// Whether the run is a stored one of an earlier release, whose machines it needs.
+    pub is_former: bool,
     pub progress: Option<Progress>,
     /// The first obstacle. Later ones are mostly its consequences.
     pub obstacle: RefCell<Option<Obstacle>>,

@@ -194,7 +194,11 @@ impl<'a> Servers<'a> {
             Some((reason, _)) if reason.lets_run_go_on() => {
                 let passes = |control: &Job| {
                     let drawn = &*self.draw(control);
-                    failure_of(drawn, &drawn.run_with(control.seed, RunOptions::default())).is_none()
+                    failure_of(
+                        drawn,
+                        &drawn.run_with(control.seed, RunOptions { snapshots: true, ..RunOptions::default() }),
+                    )
+                    .is_none()
                 };
                 let faults = &drawn.scenario().file.faults;
                 coverage.cause = Some(control::cause_of(job, (faults, summary), seen, passes));
@@ -274,15 +278,20 @@ impl Strategy for Servers<'_> {
     fn run(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
         let drawn = &*self.draw(job);
         let places = self.roles.has_failpoints;
-        let run = |repeat| drawn.run_with(job.seed, RunOptions { repeat, places, ..RunOptions::default() });
+        let run = |repeat, snapshots| {
+            drawn.run_with(job.seed, RunOptions { repeat, places, snapshots, ..RunOptions::default() })
+        };
 
         let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
-        let mut finished = run(if is_wary { Repeat::Warily } else { Repeat::Never });
+        let mut finished = run(if is_wary { Repeat::Warily } else { Repeat::Never }, !is_wary);
 
-        // A new failure that cannot be repeated accuses nobody.
+        // A new failure that cannot be repeated from a cold start accuses nobody.
         let is_new = |(reason, _)| hunt.found.iter().all(|found| found.reason != reason);
         if !is_wary && failure_of(drawn, &finished).is_some_and(is_new) {
-            finished = compared(&finished, run(Repeat::Never));
+            let cold = run(Repeat::Never, false);
+            // If a snapshot has changed the run, the program is not to blame.
+            let is_spoilt = finished.observations.has_used_snapshot && cold.summary.digest != finished.summary.digest;
+            finished = if is_spoilt { compared(&cold, run(Repeat::Never, false)) } else { compared(&finished, cold) };
         }
 
         // The failpoint of a branch may miss. Those of the user must strike in the runs without a mutation.

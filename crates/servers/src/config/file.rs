@@ -120,6 +120,10 @@ with_server! {
         /// What programs see instead of the host's own state. A failure file sets this to what it has recorded.
         #[serde(default, skip_serializing_if = "HostConfig::is_empty")]
         pub host: HostConfig,
+        /// The time within which the driver answers every request by itself, if necessary with `unknown`. It is not
+        /// replaced before that, even if its client has given up.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub driver_timeout: Option<Nanos>,
         /// The real time for which a thread may compute without a system call. It then counts as spinning.
         #[serde(default = "seconds::<10>")]
         pub patience: Nanos,

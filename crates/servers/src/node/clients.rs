@@ -4,6 +4,7 @@ use super::Server;
 use super::answer::{Age, Question, Stream, Violation, Wrong};
 use super::host::{no_start, note};
 use super::inspection::log_crash;
+use super::warm_drivers::Desk;
 use crate::config::Workload;
 use crate::family::{Call, Fact, Op, Reply};
 use splitbrain_core::node::external::LogKind;
@@ -11,21 +12,19 @@ use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::{ClientId, Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_host::assertions::is_notice;
-use splitbrain_host::disk::Image;
 use splitbrain_host::log::{plain, short};
 use splitbrain_host::process::{Event, Process, ending};
-use splitbrain_supervisor::{Channel, Machine, StartError, Status};
-use std::sync::Arc;
+use splitbrain_supervisor::{Channel, StartError, Status};
 
-/// A machine for drivers. It shares the node's network, and has its own copy of the initial files.
 pub struct Driver {
-    machine: Arc<Machine>,
     pub program: Option<Process>,
+    desk: Option<Desk>,
     /// The only client that it serves. The clients of a store share the drivers next to a server.
     owner: Option<ClientId>,
     /// The servers that it asks in turn, beginning with the current one.
     servers: Vec<NodeId>,
     request: Option<Question>,
+    asked_at: Nanos,
     /// Whether that request has already followed a redirect.
     is_redirected: bool,
     stream: Option<Stream>,
@@ -56,12 +55,19 @@ impl Server {
         // The client has given up its last request. As in Jepsen, its driver is replaced, so it needs no timeout.
         let is_shared = cx.config().workload() == Workload::KeyValue && !cx.config().is_client(cx.id());
         let owner = (!is_shared).then(|| op.call.watcher().unwrap_or(id.client));
-        for driver in &mut self.drivers {
+        let is_in_the_way = |driver: &Driver| {
             let is_needed = owner.is_some() && driver.owner == owner;
-            if driver.request.as_ref().is_some_and(|open| open.id.client == id.client || is_needed) {
-                driver.end();
-                driver.servers.rotate_left(1);
-            }
+            driver.request.as_ref().is_some_and(|open| open.id.client == id.client || is_needed)
+        };
+
+        // A driver with timeouts of its own gets its time.
+        let (now, limit) = (self.now(cx), cx.config().driver_timeout.unwrap_or_default());
+        if self.drivers.iter().any(|driver| is_in_the_way(driver) && now < driver.asked_at + limit) {
+            return self.answer(id, &op, Outcome::Refused("the driver is busy"), cx);
+        }
+        for driver in self.drivers.iter_mut().filter(|driver| is_in_the_way(driver)) {
+            driver.end();
+            driver.servers.rotate_left(1);
         }
 
         match self.idle_driver(owner, cx) {
@@ -81,9 +87,6 @@ impl Server {
         let index =
             idle.min_by_key(|(_, driver)| driver.program.is_none()).map_or(self.drivers.len(), |(index, _)| index);
         if index == self.drivers.len() {
-            let machine = Arc::new(self.new_machine(self.plan.driver.as_slice(), index as u32 + 1, cx)?);
-            machine.fill(&Image::of(&self.plan.files).0)?;
-
             let mut servers = cx.config().servers(cx.nodes());
             if servers.is_empty() || servers.contains(&cx.id()) {
                 servers = vec![cx.id()];
@@ -91,23 +94,27 @@ impl Server {
             let first = owner.map_or(0, ClientId::index) % servers.len();
             servers.rotate_left(first);
             self.drivers.push(Driver {
-                machine,
                 program: None,
+                desk: None,
                 owner,
                 servers,
                 request: None,
+                asked_at: Nanos::ZERO,
                 is_redirected: false,
                 stream: None,
             });
         }
 
         if self.drivers[index].program.is_none() {
-            self.drivers[index].program = Some(self.spawn(self.drivers[index].machine.clone(), 0, cx)?);
+            let desk = self.drivers[index].desk.take();
+            let (desk, program) = self.start_driver(index, desk, cx)?;
+            (self.drivers[index].desk, self.drivers[index].program) = (Some(desk), Some(program));
         }
         Ok(index)
     }
 
     fn ask(&mut self, index: usize, id: RequestId, op: Op, cx: &Context<Self>) {
+        self.drivers[index].asked_at = self.now(cx);
         let driver = &mut self.drivers[index];
         let server = op.finally_at.unwrap_or(driver.servers[0]);
 

@@ -163,6 +163,7 @@ impl Server {
         cx: &Context<Self>,
     ) -> Result<Machine, StartError> {
         let mut options = cx.config().machine(commands, &self.plan, (cx.id(), cx.nodes()), number);
+        options.has_whole_vdso = !self.monitor.is_former;
         // This command comes last, and must not change what the others see.
         options.commands.extend(self.errand(cx).and_then(Result::ok));
         machine::create(options, (Inheritance::Few, &cx.config().host), &self.monitor)
@@ -177,11 +178,15 @@ impl Server {
     ) -> Result<Process, StartError> {
         let life = self.random.next_word();
         let random = self.random.part(life);
-        let mut supervisor =
+        let supervisor =
             Supervisor::start(machine, command, self.network.clone(), random, self.now(cx), self.monitor.clone())?;
+        Ok(self.process_of(supervisor, cx))
+    }
+
+    pub(super) fn process_of(&self, mut supervisor: Supervisor, cx: &Context<Self>) -> Process {
         supervisor.set_clock_steps(self.clock.steps);
         supervisor.belong_to(cx.id());
-        Ok(Process::new(supervisor, cx.config().trace_calls))
+        Process::new(supervisor, cx.config().trace_calls)
     }
 
     pub(super) fn processes(&mut self) -> impl Iterator<Item = &mut Process> {

@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `host`, `events` | the machine, and the handlers of the node |
 //! | `service`, `reports` | the server with its log; what programs say through an SDK |
-//! | `clients`, `answer` | the drivers, and their lines |
+//! | `clients`, `answer`, `warm_drivers` | the drivers, their lines, and their starts |
 //! | `orders`, `damage` | the faults `stop`, `action` and `damage` |
 //! | `guests` | the commands that run next to a server |
 //! | `composer`, `commands` | the rules for test commands, and the requests that run them |
@@ -30,5 +30,6 @@ mod reports;
 mod service;
 mod setup;
 mod shared;
+mod warm_drivers;
 
 pub use host::Server;

@@ -22,5 +22,7 @@ pub struct Knowledge {
     /// The nodes that an action has taken out of the cluster, with its name.
     pub removed: BTreeMap<NodeId, &'static str>,
     pub damaged: BTreeSet<NodeId>,
+    /// The number of drivers that have warmed up on each node.
+    pub warm_ups: BTreeMap<NodeId, u32>,
     pub histories: Arc<Histories>,
 }

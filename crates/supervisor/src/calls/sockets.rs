@@ -75,6 +75,7 @@ pub fn on_socket(program: &mut Program, call: &Call) -> Handled {
         };
     };
 
+    program.sockets.has_called_out |= call.number == libc::SYS_connect;
     let (network, id) = (&socket.network, socket.id);
     let is_ipv6 = socket.is_ipv6();
     match call.number {

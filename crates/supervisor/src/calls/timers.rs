@@ -66,6 +66,10 @@ impl Timer {
 }
 
 impl Timers {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     fn add(&mut self, target: Target, clock: i32) -> usize {
         self.0.push(Timer { target, clock, due: None, follows_wall_clock: false, interval: 0 });
         self.0.len() - 1

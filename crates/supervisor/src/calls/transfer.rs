@@ -25,6 +25,7 @@ const NAME_LENGTH: u64 = 8;
 const FLAGS: u64 = 48;
 
 pub fn send(program: &mut Program, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {
+    program.sockets.has_called_out = true;
     let (id, length) = (socket.id, call.length()?);
     let to = call.receiver()?.map(|(address, _)| call.memory.socket_address(address, socket.is_ipv6())).transpose()?;
     let usual = socket.settings().marks;

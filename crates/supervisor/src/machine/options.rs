@@ -41,6 +41,8 @@ pub struct Options {
     pub limits: Limits,
     /// The kind of their processors.
     pub cpu: Cpu,
+    /// Whether `gettimeofday` and `time` need no system call. The stored runs of earlier releases count those calls.
+    pub has_whole_vdso: bool,
     /// The ID of the program's first process.
     pub first_process: u32,
     /// The number of processors that the program sees, from 1 to 64.

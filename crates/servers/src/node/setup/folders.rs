@@ -19,7 +19,8 @@ const KEPT: usize = 8;
 
 pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, String> {
     // The other threads of a search wait here, and do not repeat the work.
-    let (key, mut all) = (format!("{configs:?}"), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
+    let (key, mut all) =
+        (format!("{configs:?} {}", monitor.is_former), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some((_, snapshot)) = all.iter().find(|(other, _)| *other == key) {
         return Ok(used(snapshot, monitor));
     }
