@@ -58,8 +58,9 @@ def cpu_seconds(process: int) -> float:
 
 
 def environment_of(release: Release) -> dict[str, str]:
+    # A wrapper of Python, such as that of pyenv, would cost more than the drivers.
     return {
-        "PATH": f"{release.installed() / 'bin'}:{os.environ['PATH']}",
+        "PATH": f"{release.installed() / 'bin'}:{Path(sys.executable).parent}:{os.environ['PATH']}",
         "PYTHONPATH": str(release.modules() or CLIENT_LIBRARY.installed()),
     }
 

@@ -51,7 +51,12 @@ pub fn spawn(path: &Path, config: &Config, directory: &Path) -> io::Result<Box<d
     let assertions = tempfile::NamedTempFile::new_in(directory)?;
     command.env(ASSERTIONS_VARIABLE, assertions.path());
     command.args(&config.args).env("PYTHONHASHSEED", "0").env("PYTHONDONTWRITEBYTECODE", "1").envs(&config.env);
-    let child = command.current_dir(directory).process_group(0).stdin(input).stdout(output).stderr(error).spawn()?;
+    command.current_dir(directory).process_group(0).stdin(input).stdout(output).stderr(error);
+    // Other nodes of the cluster may run under the supervisor.
+    #[cfg(target_arch = "x86_64")]
+    let child = splitbrain_supervisor::unsupervised(|| command.spawn())?;
+    #[cfg(not(target_arch = "x86_64"))]
+    let child = command.spawn()?;
     Ok(Box::new(Native {
         child,
         is_isolated: config.isolate,

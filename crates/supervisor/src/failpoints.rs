@@ -7,9 +7,9 @@ use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Thread};
 use nix::errno::Errno;
-use splitbrain_core::node::NodeId;
 use splitbrain_core::node::failpoints::{FailpointAction, SharedFailpoints, Side, Strike};
 use splitbrain_core::node::places::CallKind;
+use splitbrain_core::node::{Digest, NodeId};
 
 /// What a program has to do with the failpoints of its run.
 #[derive(Default)]
@@ -101,7 +101,8 @@ impl Exposure {
         if let Some(observed) = failpoints.observed.as_ref().filter(|_| kind.is_on_disk()) {
             program.outbox.outputs.push(Output::Reached(observed.calls.len()));
         }
-        failpoints.count_call(node, place.clone(), &|selector| act.matches(&place, selector))
+        let object = Digest::fingerprint(&act.object);
+        failpoints.count_call(node, (place.clone(), object), &|selector| act.matches(&place, selector))
     }
 
     fn strike(&mut self, strike: &Strike) -> Option<Blocker> {

@@ -83,6 +83,7 @@ pub use machine::{
     await_machines, write_files,
 };
 pub use output::{Channel, Crash, Exit, Output, Status};
+pub use pin::unsupervised;
 pub use socket::SharedNetwork;
 pub use supervisor::{Supervisor, WarmUp};
 pub use table::{SYSTEM_CALLS, Treatment};

@@ -1,6 +1,7 @@
 //! Keeps a supervisor and its programs on one processor. They take turns, and waking another processor for each turn
 //! takes several times as long as the turn.
 
+use crate::sys::Traps;
 use nix::sched::{CpuSet, sched_getaffinity, sched_getcpu, sched_setaffinity};
 use nix::unistd::Pid;
 use std::cell::RefCell;
@@ -20,6 +21,7 @@ thread_local! {
 pub struct Pin {
     processor: usize,
     before: CpuSet,
+    traps: Traps,
 }
 
 impl Pin {
@@ -41,7 +43,7 @@ impl Pin {
         let processor = allowed.min_by_key(|processor| (users(processor), *processor != current)).unwrap_or(current);
         taken.push(processor);
 
-        let pin = Pin { processor, before };
+        let pin = Pin { processor, before, traps: Traps::set() };
         pin.add(THIS_THREAD);
         Ok(pin)
     }
@@ -50,6 +52,14 @@ impl Pin {
     pub fn add(&self, thread: Pid) {
         let mut only = CpuSet::new();
         let _ = only.set(self.processor).and_then(|()| sched_setaffinity(thread, &only));
+    }
+}
+
+/// Lets this thread start an ordinary process while it may have a supervisor, whose traps would kill that process.
+pub fn unsupervised<T>(start: impl FnOnce() -> T) -> T {
+    match CURRENT.with_borrow(Weak::upgrade) {
+        Some(pin) => pin.traps.without(start),
+        None => start(),
     }
 }
 

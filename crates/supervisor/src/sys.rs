@@ -1,6 +1,8 @@
 //! The calls for which nix has no safe wrapper. Its `waitpid` and `cont` do not know real-time signals.
 #![expect(unsafe_code, reason = "this module wraps raw system calls")]
 
+mod traps;
+
 use nix::errno::Errno;
 use nix::libc::{self, c_char, c_int, c_long};
 use nix::unistd::Pid;
@@ -9,6 +11,8 @@ use std::net::Ipv4Addr;
 use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
 use std::ptr::{NonNull, null, null_mut};
 use std::sync::atomic::AtomicU64;
+
+pub use traps::Traps;
 
 /// Makes a system call.
 ///

@@ -76,6 +76,8 @@ pub struct Abilities {
     pub entry_nodes: Vec<NodeId>,
     /// Whether operations are whole programs, which need long pauses between them.
     pub runs_commands: bool,
+    /// Whether a client that settles may have to read before the write that shows that the cluster works.
+    pub reads_first: bool,
     /// The checks of the family that mean nothing for this workload.
     pub unused_checks: Vec<&'static str>,
     pub actions: Vec<NamedAction>,

@@ -109,6 +109,8 @@ pub struct ObservedCall {
     pub time: Nanos,
     pub node: NodeId,
     pub place: Arc<Place>,
+    /// A hash of its exact path, receiver or line.
+    pub object: u64,
 }
 
 /// A call at which a failpoint strikes.
@@ -202,10 +204,10 @@ impl Failpoints {
     pub fn count_call(
         &mut self,
         node: NodeId,
-        place: Arc<Place>,
+        (place, object): (Arc<Place>, u64),
         matches: &dyn Fn(&Selector) -> bool,
     ) -> Option<Strike> {
-        let call = ObservedCall { time: self.now, node, place };
+        let call = ObservedCall { time: self.now, node, place, object };
         let mut due = None;
         for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
             if armed.spared > 0 {

@@ -70,6 +70,8 @@ pub(crate) struct Clients {
     weights: Vec<u64>,
     /// The weights for the fresh operations that must complete after the faults.
     fresh_weights: Vec<u64>,
+    /// Whether the family may put reads before them.
+    pub reads_first: bool,
     /// For each operation in the family's table, whether it needs more than one node to complete.
     proving: Vec<bool>,
     /// Whether the workload contains operations that measure progress. If it contains none, all operations do.
@@ -154,6 +156,7 @@ impl Clients {
             names: family.operations,
             weights,
             fresh_weights,
+            reads_first: false,
             proving: family.operations.iter().map(proves).collect(),
             has_progress,
             retries: family.retries,
@@ -293,7 +296,8 @@ impl Clients {
                 self.count.latencies.push(now - open.begun);
                 // An operation that began before the faults ended does not prove that the cluster is available again.
                 let is_fresh = self.script.is_none() && self.settled_from.is_some_and(|from| open.begun >= from);
-                client.fresh_done = is_fresh && self.operations.serves(reply);
+                let is_prelude = self.reads_first && self.proving[open.kind] && self.operations.reads_only(open.op);
+                client.fresh_done = is_fresh && !is_prelude && self.operations.serves(reply);
                 if self.faults_ended.is_none() && self.proving[open.kind] && self.operations.serves(reply) {
                     *self.count.proving.get_or_insert(0) += 1;
                 }

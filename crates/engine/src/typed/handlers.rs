@@ -206,6 +206,9 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         cluster.running = Running::Node;
         let (nodes, now, note_choices) = (cluster.nodes(), cluster.reads(id), cluster.is_recording());
         let slot = &mut cluster.slots[id.index()];
+        if N::Family::MACHINES.is_some() {
+            slot.surroundings.failpoints.borrow_mut().now = cluster.now;
+        }
         let env = StepEnv {
             id,
             nodes,

@@ -120,6 +120,10 @@ with_server! {
         /// What programs see instead of the host's own state. A failure file sets this to what it has recorded.
         #[serde(default, skip_serializing_if = "HostConfig::is_empty")]
         pub host: HostConfig,
+        /// Whether clients read a value before they replace it, once the faults have ended. Their last writes then
+        /// cannot cover a loss.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub reads_first: bool,
         /// The time within which the driver answers every request by itself, if necessary with `unknown`. It is not
         /// replaced before that, even if its client has given up.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -6,7 +6,7 @@ use serde_json::Value;
 use splitbrain_core::node::{ClientId, Nanos, Stream};
 use splitbrain_core::spec::family::Generator;
 use splitbrain_families::store::{self, Key};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// As in Jepsen, transactions are short, and a new key replaces one with many writes.
 const STEPS_MAX: u64 = 4;
@@ -22,6 +22,10 @@ pub struct Load {
 
     store: store::Load,
     supported: Vec<String>,
+
+    reads_first: bool,
+    /// The keys that have been read since the clients have begun to settle.
+    reread: Option<BTreeSet<Key>>,
 
     ttl: Nanos,
     /// The lock that each client believes it has.
@@ -46,6 +50,8 @@ impl Generator<Servers> for Load {
             slots: (0..keys).map(|key| Slot { key: Key(key), writes: 0 }).collect(),
             store: store::Load::on(keys),
             supported: Vec::new(),
+            reads_first: false,
+            reread: None,
             ttl: Nanos::ZERO,
             held: BTreeMap::new(),
             commands: None,
@@ -54,7 +60,13 @@ impl Generator<Servers> for Load {
     }
 
     fn configured(&mut self, config: &Value) {
-        Settings { workload: self.workload, operations: self.supported, ttl: self.ttl, .. } = Settings::read(config);
+        Settings {
+            workload: self.workload,
+            operations: self.supported,
+            ttl: self.ttl,
+            reads_first: self.reads_first,
+            ..
+        } = Settings::read(config);
     }
 
     fn draw(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> Op {
@@ -94,11 +106,19 @@ impl Generator<Servers> for Load {
     fn draw_fresh(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> Op {
         match self.workload {
             Workload::Tests => Op { call: Call::Finish, finally_at: None },
+            _ if self.reads_first => {
+                let drawn = self.draw(kind, client, draws);
+                self.read_before(&drawn.call).map_or(drawn, |call| Op { call, finally_at: None })
+            }
             _ => self.draw(kind, client, draws),
         }
     }
 
     fn learn_for(&mut self, client: ClientId, op: &Op, reply: Option<&Reply>) {
+        if let Some(reread) = self.reread.as_mut().filter(|_| reply.is_some() && op.call.reads_only()) {
+            reread.extend(keys_of(&op.call));
+        }
+
         match (&op.call, reply) {
             (Call::Store(op), Some(Reply::Store(reply))) => self.store.ended(op, Some(reply)),
             (Call::Store(op), None) => self.store.ended(op, None),
@@ -114,7 +134,29 @@ impl Generator<Servers> for Load {
     }
 }
 
+/// Returns the keys of an operation on values that a write replaces.
+fn keys_of(call: &Call) -> Vec<Key> {
+    match call {
+        Call::Store(op) => vec![op.key()],
+        Call::Txn(steps) => steps.iter().map(|step| step.key()).collect(),
+        _ => Vec::new(),
+    }
+}
+
 impl Load {
+    /// Returns the read that must come before an operation of a client that settles.
+    fn read_before(&mut self, call: &Call) -> Option<Call> {
+        let reread = self.reread.get_or_insert_default();
+        let key = keys_of(call).into_iter().find(|key| !reread.contains(key))?;
+        match self.workload {
+            Workload::KeyValue if self.supported.iter().any(|name| name == "get") => {
+                Some(Call::Store(store::Op::Get(key)))
+            }
+            Workload::RwRegister => Some(Call::Txn(vec![Step::Read(key)])),
+            _ => None,
+        }
+    }
+
     fn number(&mut self) -> u64 {
         self.last_number += 1;
         self.last_number

@@ -10,6 +10,8 @@ pub struct Settings {
     pub workload: Workload,
     pub isolation: Option<String>,
     pub operations: Vec<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reads_first: bool,
     pub ttl: Nanos,
     pub may_lose: Nanos,
     pub convergence: Nanos,
@@ -30,6 +32,7 @@ impl Settings {
             workload: config.workload(),
             isolation: config.isolation.clone(),
             operations: config.operations.clone(),
+            reads_first: config.reads_first,
             ttl: config.ttl,
             may_lose: config.may_lose,
             convergence: config.convergence,

@@ -51,6 +51,12 @@ impl<'t> Strike<'t> {
         Strike { point, side, action, disk: if *is_first_try { blow.disk } else { random } }
     }
 
+    /// Returns the time by which it has struck, unless the disk stalls.
+    fn latest(&self) -> Nanos {
+        let waits = self.side == Side::After && self.point.call == CallKind::Sync;
+        self.point.time + if waits { self.point.sync_max } else { Nanos::ZERO }
+    }
+
     pub fn failpoint(&self, length: Nanos) -> Fault {
         let Strike { point, side, action, disk } = *self;
         let mut failpoint = Failpoint::new(action).side(side).call(point.call);
@@ -70,18 +76,25 @@ impl<'t> Strike<'t> {
 pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let strike = Strike::of(target, cluster, draws);
     let InjectionPoint { node, time, .. } = *strike.point;
-    let start = in_millis(time);
+    let start = in_millis(strike.latest());
     let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, draws));
     let few_writes = in_millis(target.entry.pace.unwrap_or_default() * FEW_WRITES).max(brief).min(medium);
 
+    // Healthy peers would repair the damage, and clients would soon overwrite it.
+    let strikes_one = matches!(strike.action, Kill | Crash | Error);
+    let needs_majority = strikes_one && cluster.nodes >= 3 && pick(&[true, true, false], draws);
+    let reads_at_once = !needs_majority && (target.is_first_try || pick(&[true, false], draws));
+
     let (length, restart) = match strike.action {
+        // A write that begins during the outage would come before the final reads.
+        Kill | Crash | CrashAll if reads_at_once => (MILLISECOND, None),
         Kill | Crash | CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
         Error => (Nanos::ZERO, Some(after_error(strike, few_writes, cluster, draws))),
         // The other threads may have acknowledged what this one has not done, so it never gets to do it.
         Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
             let all = declared::Target::All;
             let end = if cluster.is_durable { power_failure(all) } else { declared::Kill::new().on(all) };
-            (few_writes * 2, Some(end.at(start + few_writes).lasting(few_writes)))
+            (few_writes + MILLISECOND, Some(end.at(start + few_writes).lasting(MILLISECOND)))
         }
         Stall => (pick(&[brief, medium, long], draws), None),
         Pause => (medium, None),
@@ -90,14 +103,12 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let mut faults: Vec<Fault> = [strike.failpoint(length)].into_iter().chain(restart).collect();
     let back = faults[1..].iter().map(end_of).fold(start + length, Nanos::max);
 
-    // Healthy peers would repair the damage, and clients would soon overwrite it.
-    let strikes_one = matches!(strike.action, Kill | Crash | Error);
     let restarts = !matches!(strike.action, Stall | Pause) || faults.len() > 1;
-    let end = if strikes_one && cluster.nodes >= 3 && pick(&[true, true, false], draws) {
+    let end = if needs_majority {
         let lags_since = pick(&[start.saturating_sub(few_writes), start + MILLISECOND], draws);
         faults.extend(majority_with(node, target.entry.points.leader, lags_since..back, cluster, draws));
         faults[1..].iter().map(end_of).fold(back, Nanos::max)
-    } else if restarts && (target.is_first_try || pick(&[true, false], draws)) {
+    } else if restarts && reads_at_once {
         back + MILLISECOND
     } else {
         back + cluster.aftermath()
@@ -150,7 +161,7 @@ pub fn confirming(parent: &Job, alarm: &Alarm) -> Job {
     let action = if alarm.choice.is_some() { Crash } else { Kill };
     let strike = Strike { point: &alarm.point, side: alarm.side, action, disk: alarm.choice.unwrap_or(0) };
     let time = alarm.point.time;
-    derived(parent, time, vec![strike.failpoint(MILLISECOND)], in_millis(time) + MILLISECOND * 2)
+    derived(parent, time, vec![strike.failpoint(MILLISECOND)], in_millis(strike.latest()) + MILLISECOND * 2)
 }
 
 /// Replaces all faults of a run that begin after the time of a failpoint, which is the first of the new ones.
@@ -160,10 +171,8 @@ fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, length: Nanos) -> Job {
 
     let inherited = faults.len();
     faults.extend(added);
-    Job {
-        mutation: Some(Mutation { faults, length, steps: Vec::new(), prefix: Some(time), inherited }),
-        ..parent.clone()
-    }
+    let mutation = Mutation { faults, length, steps: Vec::new(), prefix: Some(time), inherited, reads_first: true };
+    Job { mutation: Some(mutation), ..parent.clone() }
 }
 
 /// Returns a branch with more time for a recovery.

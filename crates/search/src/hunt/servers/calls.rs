@@ -1,8 +1,10 @@
 //! The calls of one run, with what clients and actions have done before each.
 
+use super::blows::Class;
 use super::coverage::{InjectionPoint, InjectionPoints, Name};
 use super::in_millis;
 use crate::hunt::strategy::pick;
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{Landmark, Milestone, ObservedCall};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId};
 use splitbrain_core::node::{Nanos, Stream};
@@ -13,16 +15,29 @@ use std::collections::BTreeMap;
 /// The number of later calls that still belong to what a place has begun.
 const REACH: usize = 64;
 
+/// What a fault at a call can destroy.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Stake {
+    #[default]
+    Nothing,
+    /// The cluster has acknowledged a write.
+    Data,
+    /// It has done so since its node has first changed the file of the call.
+    DataInFile,
+}
+
 pub struct Calls<'a> {
     pub all: &'a [ObservedCall],
     landmarks: &'a [Landmark],
     /// The arrivals of all operations in their order, with their names.
     operations: Vec<(Nanos, &'static str)>,
     pub first_answer: Option<Nanos>,
-    /// See [`Coverage::first_write`](super::Coverage::first_write).
-    pub first_write: Option<Nanos>,
+    /// What is at stake at each call.
+    stakes: Vec<Stake>,
     /// The end of the faults.
     end: Nanos,
+    sync_max: Nanos,
 }
 
 impl<'a> Calls<'a> {
@@ -31,13 +46,17 @@ impl<'a> Calls<'a> {
         operations.sort_unstable();
 
         let first_answer = requests.counted().find(|request| request.outcome == Outcome::Ok).map(|request| request.end);
-        let acknowledged = places.landmarks.iter().find(|landmark| landmark.event == Milestone::Acknowledges);
-        // Nobody knows what a test command writes.
-        let first_write =
-            if drawn.harness().abilities.runs_commands { first_answer } else { acknowledged.map(|it| it.time) };
+        let acknowledgements = places.landmarks.iter().filter(|landmark| landmark.event == Milestone::Acknowledges);
+        let writes: Vec<Nanos> = match drawn.harness().abilities.runs_commands {
+            // Nobody knows what a test command writes.
+            true => requests.rows.iter().filter(|request| request.outcome == Outcome::Ok).map(|it| it.end).collect(),
+            false => acknowledgements.map(|landmark| landmark.time).collect(),
+        };
 
-        let end = drawn.scenario().file.run.length;
-        Calls { all: &places.calls, landmarks: &places.landmarks, operations, first_answer, first_write, end }
+        let (stakes, end) = (stakes(&places.calls, &writes), drawn.scenario().file.run.length);
+        // A sync may have to wait for another one.
+        let sync_max = drawn.scenario().file.disk.sync.max * 2;
+        Calls { all: &places.calls, landmarks: &places.landmarks, operations, first_answer, stakes, end, sync_max }
     }
 
     /// Returns the indexes of the calls that meet a condition.
@@ -55,7 +74,7 @@ impl<'a> Calls<'a> {
     }
 
     pub fn has_data(&self, index: usize) -> bool {
-        self.first_write.is_some_and(|write| write <= self.all[index].time)
+        self.stakes[index] > Stake::Nothing
     }
 
     /// Returns the median time between two acknowledged writes.
@@ -66,13 +85,13 @@ impl<'a> Calls<'a> {
         gaps.get(gaps.len() / 2).copied()
     }
 
-    /// Chooses one of these calls, if possible with data to lose. Rare circumstances are as likely as common ones.
+    /// Chooses one of these calls, with the most at stake. Rare circumstances are as likely as common ones.
     pub fn choose(&self, indexes: &[usize], draws: &mut Stream) -> usize {
-        let early = indexes.partition_point(|index| !self.has_data(*index));
-        let best = if early < indexes.len() { &indexes[early..] } else { indexes };
+        let highest = indexes.iter().map(|index| self.stakes[*index]).max();
+        let best = indexes.iter().filter(|index| Some(self.stakes[**index]) == highest);
 
         let mut by_circumstances: BTreeMap<_, Vec<usize>> = BTreeMap::new();
-        best.iter().for_each(|index| by_circumstances.entry(self.circumstances(*index)).or_default().push(*index));
+        best.for_each(|index| by_circumstances.entry(self.circumstances(*index)).or_default().push(*index));
         let alike = pick(&Vec::from_iter(by_circumstances.values()), draws);
         pick(alike, draws)
     }
@@ -107,13 +126,14 @@ impl<'a> Calls<'a> {
             own: self.point(first),
             sync: self.next_sync(first).map(|index| self.point(index)),
             later: (!following.is_empty()).then(|| self.point(pick(&following, draws))),
+            stake: self.stakes[first],
             after: self.circumstances(first).join(" "),
             leader: self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node)),
         }
     }
 
     pub fn point(&self, index: usize) -> InjectionPoint {
-        let ObservedCall { time, node, ref place } = self.all[index];
+        let ObservedCall { time, node, ref place, .. } = self.all[index];
         let name = Name::of(place);
         let is_alike = |other: &Place| other.id == place.id || other.call == place.call && name.fits(other);
         let same = self.all[..index].iter().rev().filter(|other| other.node == node && is_alike(&other.place));
@@ -124,6 +144,33 @@ impl<'a> Calls<'a> {
         assert!(armed_at <= time, "a failpoint is armed before its call");
 
         let skip = same.take_while(|other| other.time >= armed_at).count() as u32;
-        InjectionPoint { place: place.id, call: place.call, node, time, armed_at, skip, name: Some(name) }
+        InjectionPoint {
+            place: place.id,
+            call: place.call,
+            node,
+            time,
+            armed_at,
+            skip,
+            sync_max: self.sync_max,
+            name: Some(name),
+        }
     }
+}
+
+/// `writes` has the times of the acknowledgements, in their order.
+fn stakes(calls: &[ObservedCall], writes: &[Nanos]) -> Vec<Stake> {
+    let mut first_changes = BTreeMap::new();
+    let stake = |call: &ObservedCall| {
+        let file = (call.node, call.object);
+        if Class::of(call.place.call).changes_disk() {
+            first_changes.entry(file).or_insert(call.time);
+        }
+
+        match (writes[..writes.partition_point(|write| *write < call.time)].last(), first_changes.get(&file)) {
+            (None, _) => Stake::Nothing,
+            (Some(write), Some(change)) if change <= write => Stake::DataInFile,
+            (Some(_), _) => Stake::Data,
+        }
+    };
+    calls.iter().map(stake).collect()
 }

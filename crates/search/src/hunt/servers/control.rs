@@ -57,6 +57,6 @@ fn control(branch: &Job, calls: &Calls) -> Option<Job> {
     let earlier = faults[..*inherited].iter().filter(|fault| start_of(fault) <= point.time).cloned();
 
     let faults = earlier.chain([strike.failpoint(lasts.max)]).chain(moved).collect();
-    let mutation = Mutation { faults, length: length.saturating_sub(shift), ..Mutation::default() };
+    let mutation = Mutation { faults, length: length.saturating_sub(shift), reads_first: true, ..Mutation::default() };
     Some(Job { mutation: Some(mutation), ..branch.clone() })
 }

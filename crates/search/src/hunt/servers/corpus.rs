@@ -2,6 +2,7 @@
 //! any gets a second, and rare places come first.
 
 use super::blows::{Blow, Class};
+use super::calls::Stake;
 use super::cluster::Cluster;
 use super::coverage::{Coverage, CoveredPlace, InjectionPoints};
 use super::steps::Step;
@@ -43,9 +44,9 @@ struct PlaceState {
     tries_after: BTreeMap<String, u64>,
     /// Some runs that reach it, with the newest first.
     entries: VecDeque<Entry>,
-    /// Whether the entries reach it after an acknowledged write.
-    has_data: bool,
-    /// The shortest episode with which a short run has done so, and the number of such runs.
+    /// That of all entries.
+    stake: Stake,
+    /// The shortest episode with which a short run has reached it with data, and the number of such runs.
     steps: Vec<Step>,
     short_runs: u64,
     /// Whether a branch has been extended for it.
@@ -96,7 +97,7 @@ impl PlaceState {
 
     /// Rarity counts only with its root, because the places of every request have bugs too.
     fn promise(&self, rank: usize) -> u64 {
-        let weight = if self.has_data { WEIGHT_OF_DATA } else { 1 };
+        let weight = if self.stake > Stake::Nothing { WEIGHT_OF_DATA } else { 1 };
         1 + weight * rarity(self.summary.runs).isqrt() * 64 / (1 + rank as u64).pow(2)
     }
 
@@ -111,13 +112,13 @@ impl PlaceState {
         entry
     }
 
-    /// Runs with data to lose displace the others, and the tries without data no longer count.
-    fn add_entry(&mut self, entry: Entry, has_data: bool) {
-        if has_data && !self.has_data {
+    /// Runs with more at stake displace the others, whose tries no longer count.
+    fn add_entry(&mut self, entry: Entry) {
+        if entry.points.stake > self.stake {
             self.entries.clear();
-            (self.has_data, self.tries) = (true, 0);
+            (self.stake, self.tries) = (entry.points.stake, 0);
         }
-        if has_data != self.has_data {
+        if entry.points.stake < self.stake {
             return;
         }
 
@@ -149,7 +150,7 @@ impl Corpus {
         let mut missed = Vec::from_iter(self.places.iter().filter(|(place, _)| !self.injected.contains(place)));
         missed.sort_by_key(|(_, state)| {
             let changes_disk = state.entries.front().is_some_and(|it| Class::of(it.points.own.call).changes_disk());
-            (!changes_disk, !state.has_data, state.summary.runs)
+            (!changes_disk, state.stake == Stake::Nothing, state.summary.runs)
         });
         missed.into_iter().map(|(place, state)| format!("{place} {}", state.about).trim_end().to_owned()).collect()
     }
@@ -174,9 +175,9 @@ impl Corpus {
             let Some(points) = points.clone() else { continue };
             state.summary.runs += 1;
 
-            let has_data = coverage.first_write.is_some_and(|write| write <= points.own.time);
+            let has_data = points.stake > Stake::Nothing;
             if can_branch {
-                state.add_entry(Entry { job: job.clone(), points, pace: coverage.pace }, has_data);
+                state.add_entry(Entry { job: job.clone(), points, pace: coverage.pace });
             }
             if has_data && let Some(short_run) = short_run {
                 if state.short_runs == 0 || short_run.steps.len() <= state.steps.len() {

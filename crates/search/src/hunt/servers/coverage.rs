@@ -1,7 +1,7 @@
 //! What a hunt keeps of the thousands of calls in a run: for each place, a few points at which a branch can inject a
 //! fault. Files of results store this, so its keys are fixed.
 
-use super::calls::Calls;
+use super::calls::{Calls, Stake};
 use super::corpus::Acquaintance;
 use super::crash_states::Restarts;
 use crate::hunt::cause::Cause;
@@ -21,9 +21,6 @@ pub struct Coverage {
     pub places: Vec<CoveredPlace>,
     #[serde(rename = "hits")]
     pub injections: Vec<Injection>,
-    /// The time from which there is acknowledged data to lose.
-    #[serde(default)]
-    pub first_write: Option<Nanos>,
     /// The usual time between two acknowledged writes.
     #[serde(default)]
     pub pace: Option<Nanos>,
@@ -51,6 +48,8 @@ pub struct InjectionPoints {
     /// The first sync from then on.
     pub sync: Option<InjectionPoint>,
     pub later: Option<InjectionPoint>,
+    #[serde(default)]
+    pub stake: Stake,
     /// The operation and the action that have preceded the call.
     #[serde(default)]
     pub after: String,
@@ -67,6 +66,9 @@ pub struct InjectionPoint {
     pub time: Nanos,
     pub armed_at: Nanos,
     pub skip: u32,
+    /// How long a sync can take in its run.
+    #[serde(default)]
+    pub sync_max: Nanos,
     /// The results of earlier releases lack this, and count the calls with the ID of the place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<Name>,
@@ -131,7 +133,6 @@ impl Coverage {
             first_answer: calls.first_answer,
             places,
             injections: strikes.iter().map(injection).collect(),
-            first_write: calls.first_write,
             pace: calls.pace(),
             ..Coverage::default()
         }

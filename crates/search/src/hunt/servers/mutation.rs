@@ -22,6 +22,9 @@ pub struct Mutation {
     /// The number of faults that it has from that run. Its own failpoint follows them.
     #[serde(default)]
     pub inherited: usize,
+    /// Whether its last writes must wait for reads, because they may follow a failpoint at once.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reads_first: bool,
 }
 
 pub fn start_of(fault: &Fault) -> Nanos {
@@ -54,6 +57,9 @@ impl Mutation {
         // A node that stays down could not show that it fails to recover.
         if file.run.survivors == Survivors::Drawn {
             overrides.push("run.survivors=all".to_owned());
+        }
+        if self.reads_first && !file.config.contains_key("reads_first") {
+            overrides.push("config.reads_first=true".to_owned());
         }
 
         let in_time = self.faults.iter().filter(|fault| start_of(fault) < length);

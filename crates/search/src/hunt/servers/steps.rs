@@ -212,11 +212,19 @@ impl Cluster {
                 Restart if step.begins != During && step.on != All => pick(&[brief, medium], draws),
                 Restart | LosePower => brief,
                 Cut | Pause | SlowLinks | Divide => pick(&[medium, medium, long], draws),
-                StallDisk => long,
+                StallDisk if self.nodes == 1 => medium,
+                StallDisk => pick(&[medium, long, long], draws),
                 KillAfterActions => self.timeout * REACTION_TIMEOUTS,
             };
 
-            let at = match (all.last_mut(), step.begins) {
+            // A node that is down cannot fail.
+            let is_down =
+                |it: &Timed| matches!(it.step.does, Restart | LosePower) && [All, step.on].contains(&it.step.on);
+            let is_fixed = !matches!(step.on, Leader | Follower);
+            let begins =
+                if step.begins == During && is_fixed && all.last().is_some_and(is_down) { After } else { step.begins };
+
+            let at = match (all.last_mut(), begins) {
                 (None, _) => first + self.time(GAP, draws),
                 (Some(previous), Later) => previous.at + self.time(GAP, draws),
                 (Some(previous), After) => previous.at + previous.length + self.time(CATCH_UP, draws),
