@@ -29,6 +29,7 @@ mod foreign_fields;
 mod from_memory;
 mod histories;
 mod hunting;
+mod hunts_of_servers;
 mod incidents;
 mod inspection_of_servers;
 mod job_files;

@@ -95,8 +95,6 @@ pub(super) struct Servers<'a> {
     /// The runs that confirm alarms, and their numbers by the form of the alarm.
     confirmations: VecDeque<Job>,
     alarms: BTreeMap<String, u32>,
-    /// Branches that differ from an earlier one only in their length.
-    extended: VecDeque<Job>,
     is_first_shard: bool,
     runs: usize,
 }
@@ -122,7 +120,6 @@ impl<'a> Servers<'a> {
             turns: VecDeque::new(),
             confirmations: VecDeque::new(),
             alarms: BTreeMap::new(),
-            extended: VecDeque::new(),
             is_first_shard: shard == 0,
             runs: 0,
         }
@@ -149,7 +146,6 @@ impl<'a> Servers<'a> {
             Turn::Short => None,
             Turn::Own => own.map(|plan| Job::new(plan, seed)),
             Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
-            Turn::Branch if !self.extended.is_empty() => self.extended.pop_front(),
             Turn::Branch => self.corpus.next_target(&self.cluster, draws).map(|it| branch::at(&it, cluster, draws)),
             Turn::Again => self.corpus.rare_episode(draws).map(|mut steps| {
                 steps
@@ -181,7 +177,7 @@ impl<'a> Servers<'a> {
     /// or the cause of its failure.
     fn examine(&self, job: &Job, drawn: &dyn Runnable, finished: &Finished) -> Coverage {
         let Finished { summary, observations, .. } = finished;
-        let seen = (&Calls::of(drawn, observations), &observations.places);
+        let seen = (&Calls::of(job, drawn, observations), &observations.places);
         // Branches share their seed, but should not sample the same calls.
         let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
         let mut coverage = Coverage::of(job, seen, &self.known, draws);
@@ -328,11 +324,6 @@ impl Strategy for Servers<'_> {
             let count = self.alarms.entry(alarm.form.clone()).or_default();
             *count += 1;
             self.confirmations.extend((*count <= CONFIRMATIONS_MAX).then(|| branch::confirming(job, alarm)));
-        }
-
-        // A failing branch would only fail again.
-        if has_passed && job.prefix().is_some() && self.corpus.pursue(coverage) {
-            self.extended.push_back(branch::extended(job, &self.cluster));
         }
     }
 

@@ -6,8 +6,10 @@ use crate::memory::Memory;
 use crate::thread::Thread;
 use nix::errno::Errno;
 use nix::libc::{self, MAP_ANONYMOUS, MAP_FIXED, MAP_NORESERVE, MAP_PRIVATE, MAP_SHARED};
+use nix::sys::memfd::{MFdFlags, memfd_create};
 use splitbrain_kernel::files::PAGE;
 use std::fs::{File, read_to_string};
+use std::io::Write;
 use std::os::unix::fs::FileExt;
 
 /// A larger address space takes too long to search.
@@ -21,6 +23,8 @@ const OF_FILE: u64 = 1 << 61;
 pub struct Regions {
     mappings: Vec<Mapping>,
     pieces: Vec<Piece>,
+    /// Their bytes, one after the other. In the memory of this process, they would slow down each new machine.
+    content: File,
     /// The end of the heap.
     program_break: u64,
 }
@@ -28,7 +32,7 @@ pub struct Regions {
 /// Consecutive pages of one mapping.
 struct Piece {
     address: u64,
-    bytes: Vec<u8>,
+    length: usize,
     is_writable: bool,
 }
 
@@ -62,6 +66,7 @@ impl Regions {
         }
 
         let (table, memory) = (File::open(path("pagemap")).ok()?, File::open(path("mem")).ok()?);
+        let mut content = File::from(memfd_create("snapshot", MFdFlags::MFD_CLOEXEC).ok()?);
         let mut pieces = Vec::new();
         for mapping in &mappings {
             let mut entries = vec![[0; 8]; length(mapping) as usize / PAGE];
@@ -77,16 +82,17 @@ impl Regions {
                 if is_own(&pages[0]) {
                     let mut bytes = vec![0; pages.len() * PAGE];
                     memory.read_exact_at(&mut bytes, address).ok()?;
-                    pieces.push(Piece { address, bytes, is_writable: mapping.is_writable });
+                    content.write_all(&bytes).ok()?;
+                    pieces.push(Piece { address, length: bytes.len(), is_writable: mapping.is_writable });
                 }
                 address += (pages.len() * PAGE) as u64;
             }
         }
-        Some(Regions { mappings, pieces, program_break: thread.inject(libc::SYS_brk, [0]).ok()? })
+        Some(Regions { mappings, pieces, content, program_break: thread.inject(libc::SYS_brk, [0]).ok()? })
     }
 
     pub fn size(&self) -> usize {
-        self.pieces.iter().map(|piece| piece.bytes.len()).sum()
+        self.pieces.iter().map(|piece| piece.length).sum()
     }
 
     pub fn restore(&self, thread: &Thread) -> nix::Result<()> {
@@ -106,10 +112,18 @@ impl Regions {
 
         // Only this file can write to pages that are read-only.
         let memory = File::options().write(true).open(format!("/proc/{}/mem", thread.id)).map_err(|_| Errno::last())?;
-        self.pieces.iter().try_for_each(|Piece { address, bytes, is_writable }| match is_writable {
-            true => Memory(thread.id).write(*address, bytes),
-            false => memory.write_all_at(bytes, *address).map_err(|_| Errno::EFAULT),
-        })
+        let (mut bytes, mut offset) = (Vec::new(), 0);
+        for &Piece { address, length, is_writable } in &self.pieces {
+            bytes.resize(length, 0);
+            self.content.read_exact_at(&mut bytes, offset).map_err(|_| Errno::EIO)?;
+            offset += length as u64;
+
+            match is_writable {
+                true => Memory(thread.id).write(address, &bytes)?,
+                false => memory.write_all_at(&bytes, address).map_err(|_| Errno::EFAULT)?,
+            }
+        }
+        Ok(())
     }
 }
 

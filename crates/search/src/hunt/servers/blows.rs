@@ -35,7 +35,7 @@ pub enum Spot {
     Later,
 }
 
-const KEEPS_NOTHING: u32 = 0;
+pub const KEEPS_NOTHING: u32 = 0;
 const KEEPS_DATA: u32 = 1;
 const KEEPS_NAMES: u32 = 2;
 const KEEPS_ALL_BUT_ONE: u32 = 3;

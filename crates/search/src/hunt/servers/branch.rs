@@ -22,6 +22,9 @@ pub const RANDOM_DISKS: Range<u32> = 16..1000;
 /// The number of further writes that clients get acknowledged before a step relies on there being some.
 const FEW_WRITES: u64 = 3;
 
+/// The number of reads that can fail in that time.
+const READ_ERRORS: u64 = 16;
+
 /// A fault at one call.
 #[derive(Clone, Copy)]
 pub struct Strike<'t> {
@@ -101,6 +104,10 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         other => unreachable!("the hunt never chooses `{}`", other.word()),
     };
     let mut faults: Vec<Fault> = [strike.failpoint(length)].into_iter().chain(restart).collect();
+    // A bad sector fails every read, whichever operation needs it.
+    if strike.action == Error && strike.point.call == CallKind::Read && target.is_first_try {
+        faults[0].timing.every = Some(in_millis(Nanos(few_writes.0 / READ_ERRORS)).max(MILLISECOND).into());
+    }
     let back = faults[1..].iter().map(end_of).fold(start + length, Nanos::max);
 
     let restarts = !matches!(strike.action, Stall | Pause) || faults.len() > 1;
@@ -128,6 +135,7 @@ fn after_error(Strike { point, .. }: Strike, few_writes: Nanos, cluster: &Cluste
         return power_failure(point.node.into()).at(start + delay).lasting(Nanos::ZERO);
     }
     let delay = pick(&[cluster.time(AT_ONCE, draws), few_writes, few_writes], draws);
+    let delay = if point.call == CallKind::Read { few_writes * 2 } else { delay };
     declared::Kill::new().on(point.node).at(start + delay).lasting(Nanos::ZERO)
 }
 
@@ -175,9 +183,34 @@ fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, length: Nanos) -> Job {
     Job { mutation: Some(mutation), ..parent.clone() }
 }
 
-/// Returns a branch with more time for a recovery.
-pub fn extended(branch: &Job, cluster: &Cluster) -> Job {
-    let mut longer = branch.clone();
-    longer.mutation.as_mut().expect("a branch has a mutation").length += cluster.aftermath();
-    longer
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::Purpose;
+
+    fn cut_off(fault: &Fault) -> Vec<NodeId> {
+        match fault.shape() {
+            Some(Shape::Isolate(declared::Target::Node(node))) => vec![*node],
+            Some(Shape::Isolate(declared::Target::Nodes(nodes))) => nodes.to_vec(),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn the_last_majority_has_the_struck_node_and_only_others_that_have_lagged() {
+        for (nodes, seed) in (3..=7).flat_map(|nodes| (0..20).map(move |seed| (nodes, seed))) {
+            let draws = &mut Stream::new(seed, Purpose::Swarm, 0);
+            let [struck, leader] = [(); 2].map(|()| NodeId::new(draws.below(nodes.into()) as u32));
+            let (timeout, is_durable) = (Nanos::from_secs(1), true);
+            let (fixed_length, has_leaders, has_actions, start_up) = (None, true, false, None);
+            let cluster =
+                Cluster { short: 0, nodes, timeout, fixed_length, has_leaders, has_actions, is_durable, start_up };
+
+            let [lag, swap] = majority_with(struck, Some(leader), timeout..timeout * 2, &cluster, draws);
+            let (lagging, rest) = (cut_off(&lag), cut_off(&swap));
+            assert!(!lagging.contains(&struck) && !lagging.contains(&leader) && !rest.contains(&struck));
+            assert_eq!([lagging.len() + 1, nodes as usize - rest.len()], [nodes as usize / 2 + 1; 2]);
+            assert!(rest.iter().all(|node| !lagging.contains(node)) && end_of(&lag) == start_of(&swap));
+        }
+    }
 }

@@ -3,6 +3,7 @@
 use super::blows::Class;
 use super::coverage::{InjectionPoint, InjectionPoints, Name};
 use super::in_millis;
+use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{Landmark, Milestone, ObservedCall};
@@ -35,13 +36,13 @@ pub struct Calls<'a> {
     pub first_answer: Option<Nanos>,
     /// What is at stake at each call.
     stakes: Vec<Stake>,
-    /// The end of the faults.
+    /// The time up to which a branch finds the same calls.
     end: Nanos,
     sync_max: Nanos,
 }
 
 impl<'a> Calls<'a> {
-    pub fn of(drawn: &dyn Runnable, Observations { requests, places, .. }: &'a Observations) -> Self {
+    pub fn of(job: &Job, drawn: &dyn Runnable, Observations { requests, places, .. }: &'a Observations) -> Self {
         let mut operations = Vec::from_iter(requests.rows.iter().map(|request| (request.arrival, request.kind)));
         operations.sort_unstable();
 
@@ -53,10 +54,26 @@ impl<'a> Calls<'a> {
             false => acknowledgements.map(|landmark| landmark.time).collect(),
         };
 
-        let (stakes, end) = (stakes(&places.calls, &writes), drawn.scenario().file.run.length);
+        let stakes = stakes(&places.calls, &writes);
+
+        // Many branches end as their server restarts. It would recover in the same way if the faults went on.
+        let mut end = drawn.scenario().file.run.length;
+        let served = requests.rows.iter().find(|request| request.outcome == Outcome::Ok && request.arrival >= end);
+        end = served.filter(|_| job.prefix().is_some()).map_or(end, |request| request.end);
+
         // A sync may have to wait for another one.
         let sync_max = drawn.scenario().file.disk.sync.max * 2;
-        Calls { all: &places.calls, landmarks: &places.landmarks, operations, first_answer, stakes, end, sync_max }
+        let (all, landmarks) = (&places.calls[..], &places.landmarks[..]);
+        let mut calls = Calls { all, landmarks, operations, first_answer, stakes, end, sync_max };
+
+        // A write seldom shows its client what a read of the disk has returned.
+        let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
+        for index in (0..all.len()).filter(|index| all[*index].place.call == CallKind::Read) {
+            if Some(calls.circumstances(index)[0]) != reading {
+                calls.stakes[index] = calls.stakes[index].min(Stake::Data);
+            }
+        }
+        calls
     }
 
     /// Returns the indexes of the calls that meet a condition.
@@ -68,7 +85,6 @@ impl<'a> Calls<'a> {
         by_place
     }
 
-    /// No failpoint strikes after the faults.
     pub fn is_in_time(&self, call: &ObservedCall) -> bool {
         call.time < self.end
     }

@@ -1,5 +1,6 @@
-//! Finds the cause of a failure. For a branch, a control run has the same faults at an earlier, ordinary call.
+//! Finds the cause of a failure. The control runs of a branch lack its faults, or have them at an earlier, ordinary call.
 
+use super::blows::KEEPS_NOTHING;
 use super::branch::Strike;
 use super::calls::Calls;
 use super::in_millis;
@@ -20,7 +21,7 @@ pub fn cause_of(
     job: &Job,
     (faults, summary): (&[Fault], &Summary),
     (calls, observed): (&Calls, &Observed),
-    passes: impl FnOnce(&Job) -> bool,
+    passes: impl Fn(&Job) -> bool,
 ) -> Cause {
     let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
     let fault = effective.map(|(fault, _)| Severity::of(fault)).max().unwrap_or(Severity::Delay);
@@ -28,7 +29,11 @@ pub fn cause_of(
     let own = job.prefix().and_then(|prefix| observed.strikes.last().filter(|strike| strike.call.time >= prefix));
     // No other call can fail in the same way.
     let needs_place = own.is_some_and(|strike| {
-        strike.action == FailpointAction::Error || control(job, calls).is_some_and(|control| passes(&control))
+        // A power failure that spares some changes can pass by luck.
+        let losses: &[bool] = if strike.action.is_power_failure() { &[true, false] } else { &[false] };
+        let has_passed = |loses_all: &bool| control(job, calls, *loses_all).is_some_and(|control| passes(&control));
+        let is_needed = || without_own_faults(job).is_none_or(|control| passes(&control));
+        is_needed() && (strike.action == FailpointAction::Error || losses.iter().all(has_passed))
     });
     let site = own.filter(|_| needs_place).map(|strike| {
         let place = &strike.call.place;
@@ -37,8 +42,16 @@ pub fn cause_of(
     Cause { fault, site }
 }
 
+/// A branch may only reveal what an inherited fault has done, because it reads before the next write.
+fn without_own_faults(branch: &Job) -> Option<Job> {
+    let mut control = branch.clone();
+    let mutation = control.mutation.as_mut()?;
+    mutation.faults.truncate(mutation.inherited);
+    Some(control)
+}
+
 /// Moves the faults of a branch to an earlier packet of its node, at which there is data to lose too.
-fn control(branch: &Job, calls: &Calls) -> Option<Job> {
+fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
     let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
     let (own, time) = (faults.get(*inherited)?, (*prefix)?);
     let Kind::Failpoint(failpoint) = &own.kind else { return None };
@@ -49,7 +62,8 @@ fn control(branch: &Job, calls: &Calls) -> Option<Job> {
         is_of_node && call.place.call == CallKind::Send && call.time + DISTANCE <= time && calls.has_data(*index)
     };
     let point = &calls.point((0..calls.all.len()).rfind(is_ordinary)?);
-    let strike = Strike { point, side: Side::After, action: failpoint.does, disk: failpoint.choice.unwrap_or(0) };
+    let disk = failpoint.choice.filter(|_| !loses_all).unwrap_or(KEEPS_NOTHING);
+    let strike = Strike { point, side: Side::After, action: failpoint.does, disk };
     let Some(Length::For(lasts)) = own.timing.length else { return None };
 
     let shift = in_millis(time).saturating_sub(in_millis(point.time));

@@ -49,8 +49,6 @@ struct PlaceState {
     /// The shortest episode with which a short run has reached it with data, and the number of such runs.
     steps: Vec<Step>,
     short_runs: u64,
-    /// Whether a branch has been extended for it.
-    is_pursued: bool,
 }
 
 /// What a run needs to know about a place.
@@ -102,12 +100,14 @@ impl PlaceState {
     }
 
     /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
-    fn choose_entry(&mut self, draws: &mut Stream) -> &Entry {
+    fn choose_entry(&mut self, cluster: &Cluster, draws: &mut Stream) -> &Entry {
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
         let least = self.entries.iter().map(tries).min();
         let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(tries(entry)) == least).collect();
 
-        let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), |entry| entry.points.own.time);
+        // A branch of a plan lasts until the last fault that the plan has at a fixed time.
+        let cost = |entry: &&Entry| (entry.job.plan != cluster.short, entry.points.own.time);
+        let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), cost);
         *self.tries_after.entry(entry.points.after.clone()).or_default() += 1;
         entry
     }
@@ -195,20 +195,6 @@ impl Corpus {
         self.places.len() > known
     }
 
-    /// Returns whether a run should be longer, because it has places that all runs have reached only after their
-    /// faults. Each place counts once.
-    pub fn pursue(&mut self, coverage: &Coverage) -> bool {
-        let mut is_worthwhile = false;
-        for CoveredPlace { place, .. } in &coverage.places {
-            let state = self.places.get_mut(place).expect("the run has been added");
-            if state.entries.is_empty() && !state.is_pursued && coverage.allows_injection() {
-                state.is_pursued = true;
-                is_worthwhile = true;
-            }
-        }
-        is_worthwhile
-    }
-
     /// Returns whether a pair of a place and a fault has had no try.
     pub fn has_untried_pairs(&self, cluster: &Cluster) -> bool {
         self.places.values().any(|state| state.progress(cluster).is_some_and(|progress| progress.round == 0))
@@ -232,7 +218,7 @@ impl Corpus {
         let state = self.places.get_mut(&place)?;
         state.tries += 1;
         Some(Target {
-            entry: state.choose_entry(draws),
+            entry: state.choose_entry(cluster, draws),
             blow: class.blows(cluster).nth(rank)?,
             is_first_try: round == 0,
         })

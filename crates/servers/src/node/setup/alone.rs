@@ -11,7 +11,7 @@ use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_host::disk::Image;
 use std::rc::Rc;
 
-/// The server gets this many timeouts to become ready.
+/// A single server gets this many timeouts to become ready.
 const START_TIMEOUTS: u64 = 4;
 /// Many servers listen before they have read their files, so it then runs for this part of a timeout.
 const WATCHED_ONE_IN: u64 = 10;
@@ -31,7 +31,9 @@ pub fn restart_alone(configs: &[Config], node: NodeId, folder: Image, time: Nano
         })?;
 
         let is_ready = |bench: &Bench| bench.server(node).service.as_ref().is_some_and(|service| service.is_ready);
-        if !bench.run_until(timeout * START_TIMEOUTS, is_ready)? {
+        // One of several servers may need the others to become ready.
+        let is_single = configs[0].servers(configs.len() as u32).len() == 1;
+        if !bench.run_until(timeout * if is_single { START_TIMEOUTS } else { 1 }, is_ready)? && is_single {
             return Err(format!("{node} is not ready"));
         }
         bench.run_until(Nanos(timeout.0 / WATCHED_ONE_IN), |_| false).map(drop)

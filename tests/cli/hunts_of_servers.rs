@@ -1,0 +1,164 @@
+//! What the hunt for servers covers, and how it starts drivers. The servers are `servers/ledger.c` and `register.c`.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use super::failpoints_of_servers::register;
+use super::servers::Project;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::process::Command;
+
+fn ledger(name: &str, mistakes: &str, mut changes: Value) -> Project {
+    changes["config"]["command"] = json!(format!("./ledger {mistakes}"));
+    changes["disk"]["sync"] = json!("1ms");
+    let project = register(&format!("ledger {name}"), "", changes);
+
+    std::fs::write(project.0.join("ledger.c"), include_str!("servers/ledger.c")).unwrap();
+    std::fs::write(project.0.join("chatty.py"), include_str!("servers/chatty.py")).unwrap();
+    let flags = ["-O1", "-Wall", "-Wextra", "-Werror", "-o", "ledger", "ledger.c"];
+    assert!(Command::new("cc").args(flags).current_dir(&project.0).status().unwrap().success());
+    project
+}
+
+fn json_of(project: &Project, command: &str, code: i32) -> Value {
+    serde_json::from_str(&project.expect(&format!("{command} --json"), code, "verdict")).unwrap()
+}
+
+/// Returns the results of the runs that a hunt has stored in the folder `stored`.
+fn records(project: &Project) -> Vec<Value> {
+    let text = std::fs::read_to_string(project.0.join("stored/shard-00001-of-00001.jsonl")).unwrap();
+    text.lines()
+        .map(|line| serde_json::from_str::<Value>(line).unwrap())
+        .filter(|it| it["result"].is_object())
+        .collect()
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_last_write_covers_a_loss_unless_clients_read_first() {
+    let failpoint = json!({ "does": "kill", "call": "resize", "side": "after", "for": "1ms" });
+    let workload = json!({ "mix": { "put": 1 }, "operations": 5 });
+    let changes = json!({ "faults": [{ "failpoint": failpoint }], "workload": workload });
+
+    let project = ledger("covered", "rewrites-in-place", changes);
+    project.expect("run s.json", 0, "verdict    pass");
+    project.expect("run s.json --set config.reads_first=true", 1, "linearizable");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_hunt_finds_a_silent_loss_early_in_each_block_of_seeds() {
+    let project = ledger("silent", "rewrites-in-place", json!({ "config": { "durable": false } }));
+    for first in [0, 1000, 2000] {
+        project.expect(&format!("hunt s.json --no-shrink --seeds {first}..{}", first + 40), 1, "currentLog in rewrite");
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn each_fault_of_each_place_comes_once_and_shows_no_false_alarm() {
+    let project = ledger("covered once", "", json!({}));
+    let early = json_of(&project, "hunt s.json --seeds 0..8", 0);
+    assert!(early["never_hit"].as_array().unwrap().iter().any(|place| place.to_string().contains("read currentLog")));
+    project.expect("hunt s.json --seeds 0..8", 0, "never hit\n  p");
+
+    let late = json_of(&project, "hunt s.json --seeds 0..120", 0);
+    assert_eq!(late["places"]["pairs_tried"], late["places"]["pairs"], "{late}");
+    // Only the last words after an error are left.
+    assert!(late["never_hit"].as_array().unwrap().iter().all(|place| place.to_string().contains(" log ")), "{late}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn reads_can_fail_and_the_power_can_fail_after_a_failed_sync() {
+    let project = ledger("reads", "takes-error-for-nothing", json!({}));
+    project.expect("hunt s.json --no-shrink --seeds 0..80", 1, "error before read currentLog");
+
+    let faults = |failpoint: Value| format!("run s.json --set faults={}", json!([{ "failpoint": failpoint }]));
+    project.expect(&faults(json!({ "at": "2s", "does": "error", "call": "pread" })), 1, "error before read");
+    for (side, does) in [("before", "kill"), ("after", "crash"), ("before", "stall"), ("after", "pause")] {
+        let failpoint = json!({ "at": "2s", "does": does, "call": "read", "side": side, "for": "1s" });
+        project.expect(&faults(failpoint), 0, &format!("{does} {side} read currentLog"));
+    }
+
+    let project = ledger("syncs", "ignores-failed-sync", json!({}));
+    project.expect("hunt s.json --no-shrink --seeds 0..120", 1, "error before sync currentLog");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
+    let causes = |name, mistakes| {
+        let project = ledger(name, mistakes, json!({}));
+        let report = json_of(&project, "hunt s.json --all --seeds 0..80", 1);
+        let failures = report["failures"].as_array().unwrap().iter().filter(|it| it["check"] == "linearizable");
+        BTreeSet::from_iter(failures.map(|failure| failure["cause"].to_string()))
+    };
+    let anywhere = json!({ "fault": "power-failure" }).to_string();
+    assert_eq!(causes("shallow", "never-syncs"), BTreeSet::from([anywhere.clone()]));
+
+    let both = causes("both", "never-syncs rewrites-in-place");
+    assert!(both.contains(&anywhere) && both.iter().any(|cause| cause.contains("rewrite")), "{both:?}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_restart_of_one_node_finds_a_bad_state_and_an_ordinary_run_confirms_it() {
+    let project = register("states", "gap", json!({}));
+    let report = json_of(&project, "hunt s.json --no-shrink --results stored", 1);
+    assert!(report["places"]["crash_states"].as_u64() > report["seeds"].as_u64(), "{report}");
+    assert!(report["failures"][0]["failpoints"][0].to_string().contains("in save < checkpoint"), "{report}");
+
+    let records = records(&project);
+    let alarm = records.iter().position(|it| it["result"]["sighting"]["restarts"]["alarms"] != json!([])).unwrap();
+    assert!(records[alarm]["failure"].is_null() && records.len() <= alarm + 4, "{report}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_server_that_fails_only_when_it_is_alone_is_not_accused() {
+    // The second node needs the first, which is down only when the second restarts alone.
+    let roles = json!({ "first": { "nodes": ["n1"], "driver": "./a.out driver" }, "second": { "nodes": ["n2"], "restart": { "command": "./again" } } });
+    let changes = json!({ "nodes": 2, "config": { "roles": roles, "driver": null }, "workload": { "clients": 2, "mix": { "get": 1 } } });
+    let project = ledger("alone", "", changes)
+        .with("again", "bash -c ': </dev/tcp/n1/6939' && exec \"$(dirname \"$0\")/ledger\"");
+
+    project.expect("hunt s.json --seeds 0..4 --results stored", 0, "verdict    pass");
+    assert!(records(&project).iter().any(|it| it["result"]["sighting"]["restarts"]["alarms"] != json!([])));
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn snapshots_change_no_digest_and_give_each_driver_its_own_random_numbers() {
+    for (name, driver) in [("warm", ""), ("eager", "eager")] {
+        let config = json!({ "driver": format!("python3 -S ./chatty.py {driver}"), "durable": false });
+        let project = ledger(name, "", json!({ "config": config, "workload": { "clients": 3, "think": "100ms" } }));
+
+        // The last runs of the hunt use snapshots, and a single run never does.
+        project.expect("hunt s.json --seeds 0..5 --results stored --no-failpoints", 0, "pass");
+        for record in &records(&project)[2..] {
+            let (job, digest) = (&record["result"]["job"], record["digest"].as_str().unwrap());
+            let (seed, length) = (&job["seed"], job["edit"]["length"].as_str().unwrap());
+            let faults =
+                job["edit"]["faults"].as_array().unwrap().iter().map(|fault| format!(" --set faults+={fault}"));
+            let faults = String::from_iter(faults);
+
+            let sets = format!("--set run.for={length} --set run.after_faults=0s --set run.survivors=all{faults}");
+            project.expect(&format!("run s.json --seed {seed} --swarm --only-plan calm {sets}"), 0, digest);
+        }
+
+        let log = project.expect("run s.json --show logs", 0, "I am");
+        let names = Vec::from_iter(log.lines().filter_map(|line| line.split("I am ").nth(1)?.split(' ').next()));
+        assert!(names.len() > 1 && BTreeSet::from_iter(&names).len() == names.len(), "{log}");
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn a_driver_with_a_timeout_of_its_own_stays_alive() {
+    let stall = json!({ "failpoint": { "at": "1s", "does": "stall", "call": "sync", "for": "2500ms" } });
+    let project = ledger("alive", "", json!({ "faults": [stall], "config": { "driver": "python3 -S ./chatty.py" } }));
+    let starts =
+        |options| project.expect(&format!("run s.json --show logs{options}"), 0, "pass").matches("I am").count();
+    assert!(starts("") > 1);
+    assert_eq!(starts(" --set config.driver_timeout=2100ms"), 1);
+}

@@ -1,0 +1,67 @@
+// A store that appends to a log, for the driver of register.c. The arguments name its mistakes. None of them keeps it
+// from starting.
+
+#define _GNU_SOURCE
+#include <arpa/inet.h>
+#include <err.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#define STEP __attribute__((noinline)) void
+#define MUST(call) if ((call) < 0) err(1, #call)
+
+static char **mistakes;
+static int ledger;
+static struct { long key, value; } message;
+// A record has a page of its own, so that a later sync does not write it again.
+static long records[1024][512];
+
+static int has(const char *mistake) {
+    for (char **word = mistakes; *word; word++)
+        if (!strcmp(*word, mistake)) return 1;
+    return 0;
+}
+
+STEP look_up(void) {
+    long size = pread(ledger, records, sizeof records, 0);
+    if (!has("takes-error-for-nothing")) MUST(size);
+    message.value = 0;
+    for (long index = 0; index < size / 4096; index++)
+        if (records[index][0] == message.key && records[index][1]) message.value = records[index][1];
+}
+
+STEP append(void) {
+    long record[512] = {message.key, message.value};
+    MUST(pwrite(ledger, record, 4096, (lseek(ledger, 0, SEEK_END) + 4095) / 4096 * 4096));
+    int result = has("never-syncs") ? 0 : fsync(ledger);
+    if (!has("ignores-failed-sync")) MUST(result);
+}
+
+STEP rewrite(void) {
+    long size;
+    MUST(size = pread(ledger, records, sizeof records, 0));
+    MUST(ftruncate(ledger, 0));
+    MUST(pwrite(ledger, records, size, 0));
+    MUST(fsync(ledger));
+}
+
+int main(int count, char **words) {
+    mistakes = words + (count > 0);
+    MUST(ledger = open("currentLog", O_RDWR | O_CREAT, 0644));
+    MUST(fsync(ledger));
+
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = 0x1b1b};
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+    MUST(bind(listener, &address, sizeof address) | listen(listener, 64));
+
+    for (long requests = 1;; requests++) {
+        int client = accept(listener, NULL, NULL);
+        if (read(client, &message, 16) == 16 && message.value) append();
+        if (requests % 5 == 0 && has("rewrites-in-place")) rewrite();
+        look_up();
+        send(client, &message, 16, MSG_NOSIGNAL);
+        close(client);
+    }
+}
