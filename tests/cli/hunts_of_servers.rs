@@ -74,7 +74,7 @@ fn reads_can_fail_and_the_power_can_fail_after_a_failed_sync() {
     project.expect("hunt s.json --no-shrink --seeds 0..80", 1, "error before read currentLog");
 
     let faults = |failpoint: Value| format!("run s.json --set faults={}", json!([{ "failpoint": failpoint }]));
-    project.expect(&faults(json!({ "at": "2s", "does": "error", "call": "pread" })), 1, "error before read");
+    project.expect(&faults(json!({ "every": "50ms", "does": "error", "call": "pread" })), 1, "error before read");
     for (side, does) in [("before", "kill"), ("after", "crash"), ("before", "stall"), ("after", "pause")] {
         let failpoint = json!({ "at": "2s", "does": does, "call": "read", "side": side, "for": "1s" });
         project.expect(&faults(failpoint), 0, &format!("{does} {side} read currentLog"));
@@ -117,10 +117,11 @@ fn a_restart_of_one_node_finds_a_bad_state_and_an_ordinary_run_confirms_it() {
 #[ignore = "needs a C compiler and namespaces"]
 fn a_server_that_fails_only_when_it_is_alone_is_not_accused() {
     // The second node needs the first, which is down only when the second restarts alone.
-    let roles = json!({ "first": { "nodes": ["n1"], "driver": "./a.out driver" }, "second": { "nodes": ["n2"], "restart": { "command": "./again" } } });
-    let changes = json!({ "nodes": 2, "config": { "roles": roles, "driver": null }, "workload": { "clients": 2, "mix": { "get": 1 } } });
-    let project = ledger("alone", "", changes)
-        .with("again", "bash -c ': </dev/tcp/n1/6939' && exec \"$(dirname \"$0\")/ledger\"");
+    let first = json!({ "nodes": ["n1"], "driver": "./a.out driver" });
+    let second = json!({ "nodes": ["n2"], "restart": { "command": "./again" } });
+    let config = json!({ "roles": { "first": first, "second": second }, "driver": null });
+    let again = r#"bash -c ': </dev/tcp/n1/6939' && exec "$(dirname "$0")/ledger""#;
+    let project = ledger("alone", "", json!({ "nodes": 2, "config": config })).with("again", again);
 
     project.expect("hunt s.json --seeds 0..4 --results stored", 0, "verdict    pass");
     assert!(records(&project).iter().any(|it| it["result"]["sighting"]["restarts"]["alarms"] != json!([])));

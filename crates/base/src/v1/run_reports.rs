@@ -234,7 +234,8 @@ pub mod failure {
     }
 
     convert_struct!(FailureFile = inner::failure::FailureFile {
-        engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario; ; struck, host, cause
+        engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario;
+        ; struck, host, cause
     });
 
     impl FailureFile {

@@ -138,12 +138,8 @@ impl<'s> TimedRun<'s> {
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
         clients.guest_ops = blueprint.guest_ops;
-        let mut transport = TimedTransport::new(setup, family, clients.ids().count() as u32, clients.guest_ops.len());
         let faults_compose = blueprint.revision > Revision::Fourth;
-        (transport.network.latest_wins, transport.active_faults.latest_wins) = (!faults_compose, !faults_compose);
-        transport.client_cuts.pool = clients.pool();
-        transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
-        transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
+        let transport = transport_of(setup, family, &clients, &harness, faults_compose);
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
         cluster.revision = blueprint.revision;
         TimedRun {
@@ -286,6 +282,21 @@ fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, h
         clients.start_open_load(load, chosen.probing);
     }
     clients
+}
+
+fn transport_of(
+    setup: &Setup,
+    family: &Outline,
+    clients: &Clients,
+    harness: &Harness,
+    composes: bool,
+) -> TimedTransport {
+    let mut transport = TimedTransport::new(setup, family, clients.ids().count() as u32, clients.guest_ops.len());
+    (transport.network.latest_wins, transport.active_faults.latest_wins) = (!composes, !composes);
+    transport.client_cuts.pool = clients.pool();
+    transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
+    transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
+    transport
 }
 
 /// Returns the counters of the declared faults before the run.

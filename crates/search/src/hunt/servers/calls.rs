@@ -15,6 +15,8 @@ use std::collections::BTreeMap;
 
 /// The number of later calls that still belong to what a place has begun.
 const REACH: usize = 64;
+/// A place with fewer calls in a run is not on the path of a request.
+const BUSY_MIN: usize = 4;
 
 /// What a fault at a call can destroy.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -36,6 +38,8 @@ pub struct Calls<'a> {
     pub first_answer: Option<Nanos>,
     /// What is at stake at each call.
     stakes: Vec<Stake>,
+    /// The number of acknowledged writes.
+    writes: usize,
     /// The time up to which a branch finds the same calls.
     end: Nanos,
     sync_max: Nanos,
@@ -56,15 +60,17 @@ impl<'a> Calls<'a> {
 
         let stakes = stakes(&places.calls, &writes);
 
-        // Many branches end as their server restarts. It would recover in the same way if the faults went on.
+        // Many runs end as their server restarts. It would recover in the same way if the faults went on.
         let mut end = drawn.scenario().file.run.length;
         let served = requests.rows.iter().find(|request| request.outcome == Outcome::Ok && request.arrival >= end);
-        end = served.filter(|_| job.prefix().is_some()).map_or(end, |request| request.end);
+        end = served
+            .filter(|_| job.mutation.as_ref().is_some_and(|it| it.reads_first))
+            .map_or(end, |request| request.end);
 
         // A sync may have to wait for another one.
         let sync_max = drawn.scenario().file.disk.sync.max * 2;
         let (all, landmarks) = (&places.calls[..], &places.landmarks[..]);
-        let mut calls = Calls { all, landmarks, operations, first_answer, stakes, end, sync_max };
+        let mut calls = Calls { all, landmarks, operations, first_answer, stakes, writes: writes.len(), end, sync_max };
 
         // A write seldom shows its client what a read of the disk has returned.
         let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
@@ -136,13 +142,16 @@ impl<'a> Calls<'a> {
         [first].into_iter().chain(self.following(first)).find(|index| self.all[*index].place.call == CallKind::Sync)
     }
 
-    pub fn points_from(&self, first: usize, draws: &mut Stream) -> InjectionPoints {
+    /// Samples the calls of one place.
+    pub fn points_among(&self, indexes: &[usize], draws: &mut Stream) -> InjectionPoints {
+        let first = self.choose(indexes, draws);
         let following: Vec<usize> = self.following(first).collect();
         InjectionPoints {
             own: self.point(first),
             sync: self.next_sync(first).map(|index| self.point(index)),
             later: (!following.is_empty()).then(|| self.point(pick(&following, draws))),
             stake: self.stakes[first],
+            is_busy: indexes.iter().filter(|index| self.has_data(**index)).count() >= (self.writes / 2).max(BUSY_MIN),
             after: self.circumstances(first).join(" "),
             leader: self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node)),
         }

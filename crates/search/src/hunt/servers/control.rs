@@ -1,4 +1,4 @@
-//! Finds the cause of a failure. The control runs of a branch lack its faults, or have them at an earlier, ordinary call.
+//! Finds the cause of a failure. The control runs of a branch lack its faults, or have them at an earlier call.
 
 use super::blows::KEEPS_NOTHING;
 use super::branch::Strike;

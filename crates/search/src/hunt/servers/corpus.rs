@@ -93,10 +93,12 @@ impl PlaceState {
         Some(Progress { class, round: self.tries / faults, rank: self.tries % faults, faults })
     }
 
-    /// Rarity counts only with its root, because the places of every request have bugs too.
+    /// Rare places come first. So do the few at which every write reaches the disk, because all data depends on them.
     fn promise(&self, rank: usize) -> u64 {
         let weight = if self.stake > Stake::Nothing { WEIGHT_OF_DATA } else { 1 };
-        1 + weight * rarity(self.summary.runs).isqrt() * 64 / (1 + rank as u64).pow(2)
+        let stores = |entry: &Entry| entry.points.is_busy && Class::of(entry.points.own.call).changes_disk();
+        let runs = if self.entries.iter().any(stores) { 1 } else { self.summary.runs };
+        1 + weight * rarity(runs).isqrt() * 64 / (1 + rank as u64).pow(2)
     }
 
     /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.

@@ -50,6 +50,9 @@ pub struct InjectionPoints {
     pub later: Option<InjectionPoint>,
     #[serde(default)]
     pub stake: Stake,
+    /// Whether the place has had a call for at least every second write.
+    #[serde(default)]
+    pub is_busy: bool,
     /// The operation and the action that have preceded the call.
     #[serde(default)]
     pub after: String,
@@ -125,7 +128,7 @@ impl Coverage {
             // The parent of a branch has covered its prefix.
             let is_own = |time: Nanos| job.prefix().is_none_or(|prefix| time > prefix);
             indexes.retain(|index| calls.is_in_time(&calls.all[*index]) && is_own(calls.all[*index].time));
-            let points = (!indexes.is_empty()).then(|| calls.points_from(calls.choose(&indexes, draws), draws));
+            let points = (!indexes.is_empty()).then(|| calls.points_among(&indexes, draws));
             places.push(CoveredPlace { place, points, about });
         }
 

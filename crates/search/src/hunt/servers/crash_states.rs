@@ -1,7 +1,7 @@
 //! After a run, restarts single nodes from the disks that a crash at one of its places would have left.
 //!
-//! That shows only whether a server starts, and it may fail just because it is alone. So an ordinary branch must confirm
-//! each alarm.
+//! That shows only whether a server starts, and it may fail just because it is alone. So an ordinary branch must
+//! confirm each alarm.
 
 use super::blows::Class;
 use super::branch::RANDOM_DISKS;

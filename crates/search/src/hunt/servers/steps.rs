@@ -195,13 +195,19 @@ impl Cluster {
         let one = NodeId::new(draws.below(self.nodes.into()) as u32);
         let previous = [None].into_iter().chain(steps.iter().map(|step| Some(step.does)));
         let mut faults = Vec::from_iter(timed.iter().zip(previous).map(|(it, last)| self.fault(*it, last, one, draws)));
-        let length = timed.iter().map(|it| it.at + it.length).fold(first, Nanos::max) + self.aftermath();
+
+        // If all servers forget something, clients must read before they write again.
+        let end = timed.iter().map(|it| it.at + it.length).fold(first, Nanos::max);
+        let restarts_all = |step: Step| matches!(step.does, Restart | LosePower) && (step.on == All || self.nodes == 1);
+        let last = timed.last().filter(|last| restarts_all(last.step) && last.at + last.length == end);
+        let last = last.filter(|_| pick(&[true, true, false], draws));
+        let length = last.map_or(end + self.aftermath(), |last| last.at + MILLISECOND);
 
         // A fault after the end that the user has set would never occur.
         if let Some(fixed) = self.fixed_length.filter(|fixed| faults.iter().any(|fault| start_of(fault) >= *fixed)) {
             faults = faults.into_iter().map(|fault| compressed(fault, length, fixed)).collect();
         }
-        Mutation { length, faults, steps, ..Mutation::default() }
+        Mutation { length, faults, steps, reads_first: last.is_some(), ..Mutation::default() }
     }
 
     fn times(&self, steps: &[Step], first: Nanos, draws: &mut Stream) -> Vec<Timed> {
@@ -213,7 +219,7 @@ impl Cluster {
                 Restart | LosePower => brief,
                 Cut | Pause | SlowLinks | Divide => pick(&[medium, medium, long], draws),
                 StallDisk if self.nodes == 1 => medium,
-                StallDisk => pick(&[medium, long, long], draws),
+                StallDisk => long,
                 KillAfterActions => self.timeout * REACTION_TIMEOUTS,
             };
 
@@ -262,7 +268,7 @@ impl Cluster {
             StallDisk => DiskStall::new().on(target),
             Restart => match pick(&SHUTDOWNS, draws) {
                 // Only a power failure loses what a stalled disk has not written.
-                _ if self.is_durable && (last, step.begins) == (Some(StallDisk), During) => power_failure(target),
+                _ if self.is_durable && (last, step.begins) == (Some(StallDisk), During) => Crash::new().on(target),
                 Shutdown::PowerFailure if self.is_durable => power_failure(target),
                 Shutdown::PowerFailure | Shutdown::Kill => Kill::new().on(target),
                 Shutdown::Stop => Stop::new().on(target),
