@@ -141,7 +141,8 @@ fn snapshots_change_no_digest_and_give_each_driver_its_own_random_numbers() {
             let (seed, length) = (&job["seed"], job["edit"]["length"].as_str().unwrap());
             let faults =
                 job["edit"]["faults"].as_array().unwrap().iter().map(|fault| format!(" --set faults+={fault}"));
-            let faults = String::from_iter(faults);
+            let reads_first = (job["edit"]["reads_first"] == true).then(|| " --set config.reads_first=true".to_owned());
+            let faults = String::from_iter(faults.chain(reads_first));
 
             let sets = format!("--set run.for={length} --set run.after_faults=0s --set run.survivors=all{faults}");
             project.expect(&format!("run s.json --seed {seed} --swarm --only-plan calm {sets}"), 0, digest);

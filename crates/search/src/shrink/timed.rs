@@ -38,9 +38,13 @@ struct Asked {
     op: String,
 }
 
+/// Another client or request has other delays, and a test command that arrives after the end does not start.
+const SLACK: Nanos = Nanos::from_millis(100);
+
 struct Shrinker<'a> {
     load: &'a Load<'a>,
     best: Failure,
+    runs_commands: bool,
     runs: usize,
     interrupted: &'a AtomicBool,
     progress: &'a mut dyn FnMut(&Failure),
@@ -53,7 +57,8 @@ pub fn shrink_timed(
     interrupted: &AtomicBool,
     progress: &mut dyn FnMut(&Failure),
 ) -> Failure {
-    let mut shrinker = Shrinker { load, best: failure, runs: 0, interrupted, progress };
+    let runs_commands = load(&failure.file).is_some_and(|ready| ready.harness().abilities.runs_commands);
+    let mut shrinker = Shrinker { load, best: failure, runs_commands, runs: 0, interrupted, progress };
     shrinker.freeze();
     shrinker.end_early();
     shrinker.keep_one_late_fault();
@@ -151,11 +156,12 @@ impl Shrinker<'_> {
     /// Removes everything after the failure.
     fn end_early(&mut self) {
         let end = self.best.time + Nanos::from_millis(1);
+        let slack = if self.runs_commands { SLACK } else { Nanos::ZERO };
         self.change(|file| {
             file.faults.retain(|fault| fault.timing.at.is_none_or(|at| at.min < end));
             file.workload.script.iter_mut().for_each(|script| script.retain(|line| time_of(line) < end));
             if end < file.run.length {
-                file.run.length = Nanos(end.0.next_multiple_of(1_000_000));
+                file.run.length = Nanos((end + slack).0.next_multiple_of(1_000_000)).min(file.run.length);
                 file.run.after_faults = None;
                 file.run.redraw.retain(|redraw| redraw.from < end);
             }
@@ -278,9 +284,8 @@ impl Shrinker<'_> {
             file.workload.script = Some(lines);
         });
 
-        // Another client has other delays, and a test command that arrives after the end does not start.
         let mut longer = tidy.clone();
-        longer.run.length += Nanos::from_millis(100);
+        longer.run.length += SLACK;
         self.attempt(vec![tidy, longer]);
     }
 }

@@ -23,6 +23,8 @@ pub struct Blow {
     pub spot: Spot,
     /// The `choice` of a power failure in its first try.
     pub disk: u32,
+    /// Whether the power fails soon after an error, before clients can overwrite what it has lost.
+    pub is_prompt: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,11 +43,11 @@ const KEEPS_NAMES: u32 = 2;
 const KEEPS_ALL_BUT_ONE: u32 = 3;
 
 const fn blow(action: FailpointAction, spot: Spot) -> Blow {
-    Blow { action, spot, disk: KEEPS_NOTHING }
+    Blow { action, spot, disk: KEEPS_NOTHING, is_prompt: false }
 }
 
 const fn loss(action: FailpointAction, spot: Spot, disk: u32) -> Blow {
-    Blow { action, spot, disk }
+    Blow { action, spot, disk, is_prompt: false }
 }
 
 const AT_METADATA: &[Blow] = &[
@@ -62,6 +64,7 @@ const AT_SYNC: &[Blow] = &[
     blow(Stall, Before),
     blow(Error, Before),
     loss(Crash, Before, KEEPS_ALL_BUT_ONE),
+    Blow { is_prompt: true, ..blow(Error, Before) },
     loss(CrashAll, Before, KEEPS_NOTHING),
 ];
 const AT_WRITE: &[Blow] = &[blow(Error, Before), blow(Stall, Before), blow(Kill, After), blow(Crash, Later)];
@@ -96,6 +99,6 @@ impl Class {
             Class::Read => AT_READ,
             Class::Log | Class::Send => AT_OUTPUT,
         };
-        all.iter().copied().filter(|blow| cluster.is_durable || !blow.action.is_power_failure())
+        all.iter().copied().filter(|blow| cluster.is_durable || !(blow.action.is_power_failure() || blow.is_prompt))
     }
 }

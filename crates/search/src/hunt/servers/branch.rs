@@ -46,7 +46,7 @@ impl<'t> Strike<'t> {
         let action = match blow.action {
             Crash | CrashAll if !cluster.is_durable => Kill,
             CrashAll if cluster.nodes == 1 => Crash,
-            // A plan could restart the server before a later power failure: see `after_error`.
+            // A plan could restart the server before a later power failure: see `power_failure_after`.
             Error if point.call == CallKind::Sync && entry.job.plan != cluster.short => Kill,
             action => action,
         };
@@ -92,6 +92,10 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         // A write that begins during the outage would come before the final reads.
         Kill | Crash | CrashAll if reads_at_once => (MILLISECOND, None),
         Kill | Crash | CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
+        Error if target.blow.is_prompt && cluster.is_durable => {
+            let answered = in_millis(strike.point.sync_max + Nanos(few_writes.0 / FEW_WRITES / 2)) + MILLISECOND;
+            (Nanos::ZERO, Some(power_failure_after(strike, answered, cluster)))
+        }
         Error => (Nanos::ZERO, Some(after_error(strike, few_writes, cluster, draws))),
         // The other threads may have acknowledged what this one has not done, so it never gets to do it.
         Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
@@ -125,18 +129,26 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
 
 /// A server may refuse all work after an error, until its administrator restarts it. If it goes on instead, what it
 /// acknowledges must survive.
-///
-/// Linux forgets a failed sync but keeps its pages, and hardly any server survives a restart and then a power failure.
-/// So the power fails before the server can have restarted.
-fn after_error(Strike { point, .. }: Strike, few_writes: Nanos, cluster: &Cluster, draws: &mut Stream) -> Fault {
+fn after_error(
+    strike @ Strike { point, .. }: Strike,
+    few_writes: Nanos,
+    cluster: &Cluster,
+    draws: &mut Stream,
+) -> Fault {
     let start = in_millis(point.time);
     if point.call == CallKind::Sync && cluster.is_durable && pick(&[true, true, false], draws) {
-        let delay = few_writes.min(in_millis(cluster.timeout.saturating_sub(MILLISECOND)));
-        return power_failure(point.node.into()).at(start + delay).lasting(Nanos::ZERO);
+        return power_failure_after(strike, few_writes, cluster);
     }
     let delay = pick(&[cluster.time(AT_ONCE, draws), few_writes, few_writes], draws);
     let delay = if point.call == CallKind::Read { few_writes * 2 } else { delay };
     declared::Kill::new().on(point.node).at(start + delay).lasting(Nanos::ZERO)
+}
+
+/// Linux forgets a failed sync but keeps its pages, and hardly any server survives a restart and then a power failure.
+/// So the power fails before the server can have restarted.
+fn power_failure_after(Strike { point, .. }: Strike, delay: Nanos, cluster: &Cluster) -> Fault {
+    let delay = delay.min(in_millis(cluster.timeout.saturating_sub(MILLISECOND)));
+    power_failure(point.node.into()).at(in_millis(point.time) + delay).lasting(Nanos::ZERO)
 }
 
 /// Returns two cuts, after which the only majority consists of the struck node and of others that have lagged. So the

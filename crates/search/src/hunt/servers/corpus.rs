@@ -103,13 +103,13 @@ impl PlaceState {
 
     /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
     fn choose_entry(&mut self, cluster: &Cluster, draws: &mut Stream) -> &Entry {
+        // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
-        let least = self.entries.iter().map(tries).min();
-        let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(tries(entry)) == least).collect();
+        let rank = |entry: &Entry| (entry.job.plan != cluster.short, tries(entry));
+        let least = self.entries.iter().map(rank).min();
+        let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(rank(entry)) == least).collect();
 
-        // A branch of a plan lasts until the last fault that the plan has at a fixed time.
-        let cost = |entry: &&Entry| (entry.job.plan != cluster.short, entry.points.own.time);
-        let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), cost);
+        let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), |entry| entry.points.own.time);
         *self.tries_after.entry(entry.points.after.clone()).or_default() += 1;
         entry
     }
