@@ -49,8 +49,9 @@ impl Prepared {
     /// Selects the behaviour that fits a stored run. With `lenient`, the user asks what the current protocol does.
     pub(crate) fn migrated(self) -> Self {
         match &self.schedule {
-            _ if self.scenario.file.lenient => self,
+            // The protocol of servers is their own code, and the timers in a schedule need their machine.
             Some(_) if self.runs_servers() && self.scenario.file.is_of_release() => self.with_former_engine(),
+            _ if self.scenario.file.lenient => self,
             Some(_) if self.protocol().former_behaviours.is_empty() => self,
             Some(_) => self.with_best_fit(),
             None => self.with_recorded_digest(),

@@ -68,6 +68,11 @@ static void clocks(void) {
     say("until", clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &deadline, 0));
     struct timeval now;
     gettimeofday(&now, 0);
+    // The vDSO has a function for each of these, and they must agree with the call.
+    struct timeval called;
+    time_t seconds;
+    syscall(SYS_gettimeofday, &called, 0);
+    if (time(&seconds) != seconds || seconds != called.tv_sec || labs(called.tv_usec - now.tv_usec) > 100) abort();
     printf("%ld ", (long)now.tv_sec);
 
     unsigned processor;

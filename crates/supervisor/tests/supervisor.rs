@@ -50,6 +50,7 @@ fn options(program: &Path, arguments: &[&str]) -> Options {
         group: Options::own_ids(true)[1],
         limits: splitbrain_supervisor::Limits::USUAL,
         cpu: splitbrain_supervisor::Cpu::usual(),
+        has_whole_vdso: true,
         preempts: false,
         patience: 1,
         output_max: Some(1 << 20),
@@ -267,6 +268,7 @@ fn on_files(files: &mut Files, script: &str, has_space: bool) -> String {
                 | Output::GuestWrote(..)
                 | Output::GuestEnded(..)
                 | Output::DiskError(_)
+                | Output::Reached(_)
                 | Output::Crashed(_) => {}
             }
         }
