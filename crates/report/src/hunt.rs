@@ -96,14 +96,10 @@ pub fn text(
 
 fn coverage(PlaceCount { seen, hit, branches, pairs, pairs_tried, crash_states }: PlaceCount) -> Vec<String> {
     let mut lines = vec![format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))];
-    // A merge does not know what its shards have chosen.
-    lines.extend(
-        (pairs_tried > 0).then(|| format!("           {pairs_tried} of {pairs} pairs of a place and a fault tried")),
-    );
-    lines.extend(
-        (crash_states > 0)
-            .then(|| format!("restarts   from {}, of one node alone", count(crash_states, "crash state"))),
-    );
+    lines.extend(pairs_tried.map(|tried| format!("           {tried} of {pairs} pairs of a place and a fault tried")));
+    if crash_states > 0 {
+        lines.push(format!("restarts   from {}, of one node alone", count(crash_states, "crash state")));
+    }
     lines
 }
 

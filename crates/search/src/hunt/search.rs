@@ -38,7 +38,8 @@ impl Search<'_> {
     /// Combines the recorded runs of all shards into one hunt.
     pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
         let mut strategy = self.strategy(Shard::WHOLE, 0);
-        let hunt = Rounds::new(&mut *strategy, self.stop).merge(journal);
+        let mut hunt = Rounds::new(&mut *strategy, self.stop).merge(journal);
+        hunt.places.iter_mut().for_each(|places| places.pairs_tried = None);
         self.conclude(hunt, &*strategy, true)
     }
 

@@ -148,8 +148,9 @@ impl<'a> Servers<'a> {
             Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
             Turn::Branch => self.corpus.next_target(&self.cluster, draws).map(|it| branch::at(&it, cluster, draws)),
             Turn::Again => self.corpus.rare_episode(draws).map(|mut steps| {
-                steps
-                    .extend(pick(&[None, Some(cluster.random_step(draws))], draws).filter(|_| steps.len() < STEPS_MAX));
+                if steps.len() < STEPS_MAX && pick(&[true, false], draws) {
+                    steps.push(cluster.random_step(draws));
+                }
                 short_run(seed, steps, cluster, draws)
             }),
         };
@@ -190,11 +191,8 @@ impl<'a> Servers<'a> {
             Some((reason, _)) if reason.lets_run_go_on() => {
                 let passes = |control: &Job| {
                     let drawn = &*self.draw(control);
-                    failure_of(
-                        drawn,
-                        &drawn.run_with(control.seed, RunOptions { snapshots: true, ..RunOptions::default() }),
-                    )
-                    .is_none()
+                    let options = RunOptions { snapshots: true, ..RunOptions::default() };
+                    failure_of(drawn, &drawn.run_with(control.seed, options)).is_none()
                 };
                 let faults = &drawn.scenario().file.faults;
                 coverage.cause = Some(control::cause_of(job, (faults, summary), seen, passes));

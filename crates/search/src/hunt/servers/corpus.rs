@@ -142,7 +142,7 @@ impl Corpus {
             hit: self.injected.len(),
             branches: self.branches,
             pairs: faults.clone().map(|(_, faults)| faults).sum(),
-            pairs_tried: faults.map(|(tries, faults)| tries.min(faults)).sum(),
+            pairs_tried: Some(faults.map(|(tries, faults)| tries.min(faults)).sum()),
             crash_states: self.crash_states,
         }
     }
