@@ -6,7 +6,7 @@ use crate::memory::Memory;
 use crate::thread::Thread;
 use nix::errno::Errno;
 use nix::libc::{self, MAP_ANONYMOUS, MAP_FIXED, MAP_NORESERVE, MAP_PRIVATE, MAP_SHARED};
-use nix::sys::memfd::{MFdFlags, memfd_create};
+use rustix::fs::{MemfdFlags, memfd_create};
 use splitbrain_kernel::files::PAGE;
 use std::fs::{File, read_to_string};
 use std::io::Write;
@@ -66,7 +66,7 @@ impl Regions {
         }
 
         let (table, memory) = (File::open(path("pagemap")).ok()?, File::open(path("mem")).ok()?);
-        let mut content = File::from(memfd_create("snapshot", MFdFlags::MFD_CLOEXEC).ok()?);
+        let mut content = File::from(memfd_create("snapshot", MemfdFlags::CLOEXEC).ok()?);
         let mut pieces = Vec::new();
         for mapping in &mappings {
             let mut entries = vec![[0; 8]; length(mapping) as usize / PAGE];
