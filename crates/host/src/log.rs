@@ -14,7 +14,7 @@ const QUOTED: usize = 12;
 /// Lines with shorter pauses between them belong to one event.
 const BURST_GAP: Nanos = Nanos::from_millis(50);
 /// Splits the bytes of a stream into lines.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Lines(Vec<u8>);
 
 impl Lines {
@@ -28,7 +28,7 @@ impl Lines {
 }
 
 /// The end of a log.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Log {
     log: VecDeque<(Nanos, String)>,
 }

@@ -4,10 +4,13 @@ use crate::inspection::Tap;
 use crate::log::{Lines, Log};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::external::{LogKind, LogLine};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Channel, Crash, Exit, GuestId, Output, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Crash, Exit, GuestId, Output, SharedNetwork, Snapshot, Status, Supervisor};
 use std::collections::BTreeMap;
+use std::io;
+use std::rc::Rc;
 
 /// Dropping it kills the program.
 pub struct Process {
@@ -23,6 +26,29 @@ pub struct Process {
     /// The unfinished line of each channel.
     lines: [Lines; 3],
     lines_of_guests: BTreeMap<GuestId, [Lines; 2]>,
+}
+
+/// The same in a snapshot.
+pub struct SavedProcess {
+    pub snapshot: Snapshot,
+    due: Option<Nanos>,
+    log: Log,
+    crash: Option<Crash>,
+    lines: [Lines; 3],
+}
+
+impl SavedProcess {
+    /// See [`Supervisor::restore`].
+    pub fn restore(&self, network: SharedNetwork, monitor: Rc<Monitor>) -> io::Result<Process> {
+        let process = Process::new(Supervisor::restore(&self.snapshot, network, monitor)?, false);
+        Ok(Process {
+            due: self.due,
+            log: self.log.clone(),
+            crash: self.crash.clone(),
+            lines: self.lines.clone(),
+            ..process
+        })
+    }
 }
 
 /// Something that a program has done.
@@ -51,6 +77,18 @@ impl Process {
             lines: Default::default(),
             lines_of_guests: BTreeMap::new(),
         }
+    }
+
+    /// See [`Supervisor::save`], which refuses all that has had guests.
+    pub fn save(&self) -> io::Result<SavedProcess> {
+        let Process { supervisor, due, log, crash, tap: _, lines, lines_of_guests: _ } = self;
+        Ok(SavedProcess {
+            snapshot: supervisor.save()?,
+            due: *due,
+            log: log.clone(),
+            crash: crash.clone(),
+            lines: lines.clone(),
+        })
     }
 
     pub fn must_run(&self, now: Nanos) -> bool {

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 /// After this many syncs in one instant, the next one takes a moment. A program can sync in a loop.
 const BURST_MAX: u32 = 100;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Syncs {
     waiting: VecDeque<Waiting>,
     /// The time of the last sync, and the number of syncs at that time.
@@ -17,6 +17,7 @@ pub struct Syncs {
 }
 
 /// A sync that a thread waits for.
+#[derive(Clone)]
 struct Waiting {
     id: u64,
     succeeds: bool,

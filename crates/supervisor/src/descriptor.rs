@@ -168,6 +168,10 @@ impl Descriptors {
         self.known.values()
     }
 
+    pub fn numbered(&self) -> impl Iterator<Item = (RawFd, &Rc<Descriptor>)> {
+        self.known.iter().map(|(number, descriptor)| (*number, descriptor))
+    }
+
     pub fn for_signals(&self) -> impl Iterator<Item = &Rc<Descriptor>> {
         self.known.values().filter(|known| matches!(***known, Descriptor::Signals(..)))
     }

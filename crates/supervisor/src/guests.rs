@@ -25,6 +25,10 @@ impl Guests {
         GuestId(self.0.len() - 1)
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub fn entropy(&mut self, id: GuestId) -> &mut Stream {
         &mut self.0[id.0].entropy
     }

@@ -4,6 +4,9 @@
 //! never uses the number of an inode again. After a call, the journal compares the names in it with what it knew.
 
 mod restore;
+mod saved;
+
+pub use saved::SavedJournal;
 
 use crate::paths::{Entry, path_of};
 use nix::fcntl::readlinkat;
@@ -37,6 +40,7 @@ pub struct Journal {
     changes: Vec<(u64, Change)>,
 }
 
+#[derive(Clone)]
 pub struct Known {
     pub inode: Inode,
     /// The size after the last change that has been reported.

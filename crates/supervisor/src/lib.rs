@@ -20,12 +20,12 @@
 //! | `failpoints`, `places` | stop a program at a call; name that call |
 //! | `stack`, `binary` | the callers of a call, and the functions in their files |
 //! | `autopsy`, `backtrace`, `core_file` | the stacks and the memory of a process that crashes or is inspected |
-//! | `snapshot` | saves a process that has warmed up, and rebuilds it in another |
+//! | `snapshot` | saves a program with its machine, and rebuilds both |
 //! | `calls` | the simulated calls |
 //! | `socket`, `sockets`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
 //! | `stdin`, `output`, `volatile` | what the caller gives and learns; the unsteady files of `/proc` |
 //! | `clock`, `vdso` | the time, and how a program reads it without a call |
-//! | `tasks`, `thread`, `descriptor`, `memory` | threads and processes, their open files and their memory |
+//! | `tasks`, `thread`, `descriptor`, `interest`, `memory` | threads and processes, their open files and their memory |
 //! | `pin`, `watchdog` | the real processor and the real time, which never affect a result |
 //! | `sys` | all unsafe code |
 //!
@@ -46,6 +46,7 @@ mod failpoints;
 mod guests;
 mod inject;
 mod instructions;
+mod interest;
 mod journal;
 mod lifecycle;
 mod machine;
@@ -84,6 +85,7 @@ pub use machine::{
 };
 pub use output::{Channel, Crash, Exit, Output, Status};
 pub use pin::unsupervised;
+pub use snapshot::Snapshot;
 pub use socket::SharedNetwork;
-pub use supervisor::{Supervisor, WarmUp};
+pub use supervisor::Supervisor;
 pub use table::{SYSTEM_CALLS, Treatment};

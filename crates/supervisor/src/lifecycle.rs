@@ -48,7 +48,6 @@ pub fn executed(program: &mut Program, index: usize) -> nix::Result<()> {
     program.tasks.retry_locks();
     spin::arm(process, &program.monitor)?;
     instructions::trap_in_program(process);
-    program.executions += u32::from(process == program.first_process);
 
     let entropy = program.entropy(process);
     vdso::install(process, [entropy.next_word(), entropy.next_word()], &program.machine.options)

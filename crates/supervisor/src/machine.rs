@@ -7,8 +7,10 @@ mod host_paths;
 mod init;
 mod mounts;
 mod options;
+mod saved;
 
 pub use options::{Command, Limits, Mount, Options};
+pub(crate) use saved::SavedMachine;
 
 use crate::clock::EPOCH;
 use crate::journal::Journal;
@@ -48,6 +50,8 @@ pub const WORKING_DIRECTORY: &str = "/run/node";
 /// The file with the page of the clocks.
 pub const CLOCK_FILE: &str = "/run/clock";
 
+/// The root of the file system with all its own files, except those of the working directory.
+pub(crate) const PRIVATE_ROOT: &str = "/sys";
 /// The file with two bytes for the next process: the index of its command, and its [`Input`].
 const COMMAND_FILE: &CStr = c"/run/command";
 /// The socket from which the stand-ins for TCP and UDP sockets get their other ends.
@@ -129,6 +133,7 @@ pub struct Machine {
 }
 
 /// The real numbers of a machine's file systems.
+#[derive(Clone, Copy)]
 pub struct Devices {
     pub private: u64,
     pub proc: u64,

@@ -85,7 +85,7 @@ pub enum Status {
 }
 
 /// What the caller of the supervisor has yet to learn.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Outbox {
     pub outputs: Vec<Output>,
     /// Why the program cannot continue.

@@ -31,8 +31,6 @@ pub struct Program {
     pub driver: Option<usize>,
     /// The program ends with this one.
     pub first_process: Pid,
-    /// The number of programs that it has executed.
-    pub executions: u32,
     pub entropy: Stream,
     pub guests: Guests,
 
@@ -65,7 +63,6 @@ impl Program {
         let first_process = machine.fork(command, Input::Pipe)?;
         Ok(Program {
             first_process,
-            executions: 0,
             entropy: random.part(0),
             guests: Guests::default(),
             tasks: Tasks::default(),

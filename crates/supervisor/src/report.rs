@@ -5,7 +5,7 @@ use serde_json::Deserializer;
 use serde_json::value::Value;
 
 /// The start of a value that is not complete yet.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Report(Vec<u8>);
 
 impl Report {

@@ -98,7 +98,7 @@ pub struct TurnStart {
 }
 
 /// What the scheduler remembers about a thread. The handlers of calls report to it.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 pub struct Activity {
     /// The number of calls that achieved nothing since it has last done some work or waited.
     pub vain_calls: u64,

@@ -26,8 +26,9 @@ impl Sockets {
         Sockets { network, open: Vec::new(), shown_version: 0, in_transit: Vec::new(), has_called_out: false }
     }
 
-    pub fn is_any_open(&self) -> bool {
-        self.open.iter().any(|socket| socket.strong_count() > 0)
+    /// Returns those that are open, in the order of their creation.
+    pub fn all(&self) -> impl Iterator<Item = Rc<Descriptor>> {
+        self.open.iter().filter_map(Weak::upgrade)
     }
 
     pub fn add(&mut self, socket: Socket) -> Rc<Descriptor> {
@@ -46,7 +47,7 @@ impl Sockets {
 
     /// Returns a table of /proc/net.
     pub fn listing(&self, transport: Transport, is_ipv6: bool, files: &mut Files) -> String {
-        let open: Vec<Rc<Descriptor>> = self.open.iter().filter_map(Weak::upgrade).collect();
+        let open: Vec<Rc<Descriptor>> = self.all().collect();
         let mut inode = |id| {
             let status = open.iter().find_map(|descriptor| match &**descriptor {
                 Descriptor::Socket(socket) if socket.id == id => fstat(&socket.near).ok(),

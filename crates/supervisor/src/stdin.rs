@@ -6,7 +6,7 @@ use nix::unistd::read;
 use std::collections::VecDeque;
 use std::io::Write;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Stdin {
     /// The bytes that do not fit into the pipe yet.
     queued: VecDeque<u8>,

@@ -23,8 +23,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-pub use warm_up::WarmUp;
-
 /// A running program. Dropping it kills all its processes, which closes their sockets.
 pub struct Supervisor {
     program: Program,
@@ -182,18 +180,14 @@ impl Supervisor {
         self.program.sockets.network.borrow_mut().advance(now);
         self.exposure.thaw(&mut self.program.tasks);
 
-        let status = self.run_until(horizon, |_| false);
+        let status = self.run_until(horizon);
         // The disk may be full in the next step.
         self.program.files.has_space = None;
         (std::mem::take(&mut self.program.outbox.outputs), status)
     }
 
-    /// Also returns if `is_far_enough` holds between two turns.
-    fn run_until(&mut self, horizon: u64, mut is_far_enough: impl FnMut(&Program) -> bool) -> Status {
+    fn run_until(&mut self, horizon: u64) -> Status {
         loop {
-            if is_far_enough(&self.program) {
-                return Status::Waits(None);
-            }
             if let Some(status) = self.reason_to_stop(horizon) {
                 return status;
             }

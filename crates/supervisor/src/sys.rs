@@ -145,6 +145,36 @@ pub fn change_mask(thread: Pid, change: impl FnOnce(u64) -> u64) -> nix::Result<
     request(libc::PTRACE_SETSIGMASK, change(former)).and(Ok(former))
 }
 
+/// Makes a request of ptrace about the set of all floating-point and vector registers. Returns its size.
+fn request_vector_registers(request: u32, thread: Pid, bytes: &mut [u8]) -> nix::Result<usize> {
+    const NT_X86_XSTATE: usize = 0x202;
+
+    let mut room = libc::iovec { iov_base: bytes.as_mut_ptr().cast(), iov_len: bytes.len() };
+    let arguments = [request as usize, thread.as_raw() as usize, NT_X86_XSTATE, &raw mut room as usize, 0];
+    // SAFETY: the kernel reads or writes at most these bytes, and the `iovec`.
+    unsafe { call(libc::SYS_ptrace, arguments) }.map(|_| room.iov_len)
+}
+
+/// Returns those registers of a stopped thread.
+pub fn vector_registers(thread: Pid) -> nix::Result<Vec<u8>> {
+    let mut bytes = vec![0; 16 << 10];
+    request_vector_registers(libc::PTRACE_GETREGSET, thread, &mut bytes).map(|size| bytes[..size].to_vec())
+}
+
+pub fn set_vector_registers(thread: Pid, bytes: &[u8]) -> nix::Result<()> {
+    request_vector_registers(libc::PTRACE_SETREGSET, thread, &mut bytes.to_vec()).map(drop)
+}
+
+/// Returns whether two descriptors have the same open file description.
+pub fn is_same_file(one: &OwnedFd, other: &OwnedFd) -> nix::Result<bool> {
+    const KCMP_FILE: usize = 0;
+
+    let own = std::process::id() as usize;
+    // SAFETY: this comparison takes only numbers.
+    unsafe { call(libc::SYS_kcmp, [own, own, KCMP_FILE, one.as_raw_fd() as usize, other.as_raw_fd() as usize]) }
+        .map(|order| order == 0)
+}
+
 /// Makes a running thread stop for its tracer.
 pub fn interrupt(thread: Pid) -> nix::Result<()> {
     plain(libc::SYS_tkill, [thread.as_raw() as usize, libc::SIGSTOP as usize, 0]).map(drop)

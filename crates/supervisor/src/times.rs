@@ -24,7 +24,7 @@ impl Times {
     }
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct FileTimes {
     of_files: BTreeMap<Identity, Times>,
     /// The number of changes so far.
@@ -34,6 +34,17 @@ pub struct FileTimes {
 impl FileTimes {
     pub fn get(&self, file: Identity) -> Option<Times> {
         self.of_files.get(&file).copied()
+    }
+
+    /// Returns the highest inode that a program has created on a device.
+    pub fn last_inode(&self, device: u64) -> u64 {
+        self.of_files.keys().filter(|file| file.device == device).map(|file| file.inode).max().unwrap_or(0)
+    }
+
+    /// Returns the same times for the files of another machine.
+    pub fn moved(&self, moved: impl Fn(Identity) -> Identity) -> FileTimes {
+        let of_files = self.of_files.iter().map(|(file, times)| (moved(*file), *times)).collect();
+        FileTimes { of_files, changes: self.changes }
     }
 
     /// Notes that a file is new, or that its status has changed.

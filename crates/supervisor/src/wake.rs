@@ -14,7 +14,7 @@ const IGNORED_BY_DEFAULT: u64 = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(
 
 /// What may have happened since the last turn. Looking at descriptors and signals takes real system calls, so the
 /// supervisor does that only after a hint.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 pub struct Hints {
     /// Whether a descriptor may have become ready.
     pub has_moved_data: bool,

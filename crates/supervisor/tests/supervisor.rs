@@ -1,4 +1,4 @@
-//! Runs `probe.c`, `sockets.c` and shell scripts under the supervisor. Needs the C compiler that links Rust programs.
+//! Runs the C programs of this folder and shell scripts under the supervisor. Needs the C compiler that Rust needs.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use splitbrain_core::node::{Nanos, Purpose, Stream};
@@ -356,3 +356,5 @@ fn a_machine_that_another_thread_creates_keeps_no_pipe_open() {
 
 #[path = "supervisor/file_systems.rs"]
 mod file_systems;
+#[path = "supervisor/snapshots.rs"]
+mod snapshots;

@@ -34,6 +34,7 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         [.., "host", "user" | "group"] => "1000",
         [.., "host", "open_files"] => "1024",
         [.., "host", "stack"] => "8388608",
+        [.., "boot_seed"] => "1",
         [.., "driver_timeout"] => r#""2s""#,
         [.., "mounts"] => r#"{ "/etc/server": "./conf" }"#,
         [.., "plant"] => r#"{ "at": "1s", "bugs": ["vote-not-persisted"] }"#,

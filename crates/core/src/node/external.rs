@@ -87,6 +87,8 @@ pub struct Abilities {
     pub trusts_clocks: bool,
     /// Whether the servers must survive a power failure.
     pub is_durable: bool,
+    /// Whether they become ready before the run begins.
+    pub has_setup: bool,
     /// Sentences about files of the user that nothing uses.
     pub warnings: Vec<String>,
     /// For each node that needs a program which this host lacks: the key of `config`, and the reason.

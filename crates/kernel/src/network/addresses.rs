@@ -13,6 +13,7 @@ use std::ops::Range;
 const EPHEMERAL_PORTS: Range<u16> = 32768..61000;
 
 /// What remains of a connection whose end has closed first (RFC 9293, section 3.6.1). It only keeps its port in use.
+#[derive(Clone)]
 pub(super) struct TimeWait {
     pub local: SocketAddr,
     pub settings: Settings,

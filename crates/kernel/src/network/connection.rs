@@ -37,6 +37,7 @@ pub enum Phase {
     Closed,
 }
 
+#[derive(Clone)]
 pub struct Connection {
     pub local: SocketAddr,
     pub remote: SocketAddr,

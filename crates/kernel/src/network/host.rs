@@ -12,6 +12,7 @@ const BACKLOG_MAX: usize = 4096;
 const DATAGRAM_MAX: usize = 65_507;
 
 /// The network stack of one host.
+#[derive(Clone)]
 pub struct Network {
     pub(super) address: Ipv4Addr,
     /// The addresses of all hosts.
@@ -60,6 +61,11 @@ impl Network {
             version: 0,
             seen: None,
         }
+    }
+
+    /// Replaces the source of its further ports and tokens.
+    pub fn reseed(&mut self, random: Stream) {
+        self.random = random;
     }
 
     /// Returns a number that changes whenever the readiness of a socket may have changed.

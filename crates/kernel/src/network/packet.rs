@@ -15,6 +15,7 @@ pub struct Packet {
 }
 
 /// A packet at an interface of a host.
+#[derive(Clone)]
 pub struct Seen {
     /// The packet.
     pub packet: Packet,

@@ -127,6 +127,7 @@ pub struct Readiness {
     pub has_error: bool,
 }
 
+#[derive(Clone)]
 pub(super) struct Socket {
     pub local: Option<SocketAddr>,
     pub state: State,
@@ -141,6 +142,7 @@ pub(super) struct Socket {
 }
 
 /// A `connect` whose result the program has not learnt from that call.
+#[derive(Clone)]
 pub(super) struct Connect {
     /// The address of the socket before it.
     pub bound: Option<SocketAddr>,
@@ -171,6 +173,7 @@ pub(super) enum Owner {
     Nobody,
 }
 
+#[derive(Clone)]
 pub(super) enum State {
     /// A TCP socket that neither listens nor connects yet.
     Fresh,

@@ -74,6 +74,9 @@ const CONFIRMATIONS_MAX: u32 = 2;
 /// An episode that has led to a rare place may grow to this many steps.
 const STEPS_MAX: usize = 4;
 
+/// This many short runs start their servers in the same way, and so do their branches. A snapshot can replace that.
+const RUNS_PER_BOOT: usize = 8;
+
 /// The first runs of a hunt, which give the branches something to choose from.
 const OPENING: [Turn; 6] = [Turn::Own, Turn::Short, Turn::Short, Turn::Short, Turn::Short, Turn::Short];
 
@@ -97,6 +100,8 @@ pub(super) struct Servers<'a> {
     alarms: BTreeMap<String, u32>,
     is_first_shard: bool,
     runs: usize,
+    /// The seeds of the short runs, if the servers start before a run.
+    short_seeds: Option<Vec<u64>>,
 }
 
 impl<'a> Servers<'a> {
@@ -122,6 +127,7 @@ impl<'a> Servers<'a> {
             alarms: BTreeMap::new(),
             is_first_shard: shard == 0,
             runs: 0,
+            short_seeds: candidates[roles.short].swarm.plain().harness().abilities.has_setup.then(Vec::new),
         }
     }
 
@@ -151,16 +157,27 @@ impl<'a> Servers<'a> {
                 if steps.len() < STEPS_MAX && pick(&[true, false], draws) {
                     steps.push(cluster.random_step(draws));
                 }
-                short_run(seed, steps, cluster, draws)
+                self.short_run(seed, steps, cluster, draws)
             }),
         };
 
         // A turn that has nothing to try goes to a short run too.
         let job = job.unwrap_or_else(|| {
             let steps = self.episodes.pop_front().unwrap_or_else(|| cluster.random_episode(draws));
-            short_run(seed, steps, cluster, draws)
+            self.short_run(seed, steps, cluster, draws)
         });
         (turn, job)
+    }
+
+    fn short_run(&mut self, seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
+        let boot_seed = self.short_seeds.as_mut().map(|seeds| {
+            seeds.push(seed);
+            seeds[(seeds.len() - 1) / RUNS_PER_BOOT * RUNS_PER_BOOT]
+        });
+        Job {
+            mutation: Some(Mutation { boot_seed, ..cluster.short_run(steps, draws) }),
+            ..Job::new(cluster.short, seed)
+        }
     }
 
     fn next_plan(&mut self) -> Option<usize> {
@@ -201,10 +218,6 @@ impl<'a> Servers<'a> {
         }
         coverage
     }
-}
-
-fn short_run(seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
-    Job { mutation: Some(cluster.short_run(steps, draws)), ..Job::new(cluster.short, seed) }
 }
 
 impl Strategy for Servers<'_> {

@@ -70,6 +70,10 @@ with_server! {
         /// if there are `tests`, and a program does so within `recovery`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub setup_complete: Option<bool>,
+        /// With this number, the servers become ready before the run, and in the same way for all seeds. Hunts set it
+        /// if there is a set-up, so that a snapshot can replace that start.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub boot_seed: Option<u64>,
         /// What clients do. Default: `tests` if there are any, or else `key-value`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub workload: Option<Workload>,

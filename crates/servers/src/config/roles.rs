@@ -40,7 +40,8 @@ impl Config {
 
     pub fn has_setup(&self) -> bool {
         let has_command = self.setup.is_some() || self.roles.values().any(|role| role.setup.is_some());
-        has_command || self.cluster_setup.is_some() || self.has_tests() || self.setup_complete == Some(true)
+        let waits = self.setup_complete == Some(true) || self.boot_seed.is_some();
+        has_command || waits || self.cluster_setup.is_some() || self.has_tests()
     }
 
     pub fn has_tests(&self) -> bool {

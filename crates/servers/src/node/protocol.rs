@@ -127,6 +127,7 @@ fn abilities(config: &Config, nodes: u32) -> Abilities {
         runs_commands: workload == Workload::Tests,
         trusts_clocks: workload == Workload::Lock,
         is_durable: config.durable,
+        has_setup: config.has_setup(),
         reads_first: config.reads_first && [Workload::KeyValue, Workload::RwRegister].contains(&workload),
         ..Abilities::default()
     };

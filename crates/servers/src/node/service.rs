@@ -8,13 +8,16 @@ use super::orders::{acted, last_words};
 use crate::family::Fact;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::failpoints::{Milestone, Strike};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::order::StopSignal;
 use splitbrain_core::node::{Chance, Context, Nanos, Outcome};
 use splitbrain_host::disk::{Image, Record};
 use splitbrain_host::log::plain;
-use splitbrain_host::process::{Event, Process, ending};
+use splitbrain_host::process::{Event, Process, SavedProcess, ending};
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Channel, Exit, StartError, Status, WORKING_DIRECTORY};
+use splitbrain_supervisor::{Channel, Exit, SharedNetwork, StartError, Status, WORKING_DIRECTORY};
+use std::io;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// A server that ends this soon after its first start, and before any request, has not started properly.
@@ -52,6 +55,48 @@ pub struct Service {
     pub life: Option<usize>,
 }
 
+/// The same in a snapshot. The server is ready, and has had neither a request nor a fault.
+pub struct SavedService {
+    pub program: SavedProcess,
+    started: Nanos,
+    is_first: bool,
+    has_logged_ready: bool,
+    leads: Option<u64>,
+    disk_has_failed: bool,
+}
+
+impl Service {
+    fn new(program: Process, started: Nanos, is_first: bool) -> Service {
+        Service {
+            program,
+            phase: Phase::Serving,
+            guests: Vec::new(),
+            started,
+            is_first,
+            is_ready: false,
+            has_logged_ready: false,
+            has_been_asked: false,
+            leads: None,
+            disk_has_failed: false,
+            life: None,
+        }
+    }
+
+    pub fn save(&self) -> io::Result<SavedService> {
+        assert!(self.is_ready && self.phase == Phase::Serving && !self.has_been_asked, "the run has not begun");
+        let Service { started, is_first, has_logged_ready, leads, disk_has_failed, .. } = *self;
+        Ok(SavedService { program: self.program.save()?, started, is_first, has_logged_ready, leads, disk_has_failed })
+    }
+}
+
+impl SavedService {
+    pub fn restore(&self, network: SharedNetwork, monitor: Rc<Monitor>) -> io::Result<Service> {
+        let SavedService { started, is_first, has_logged_ready, leads, disk_has_failed, .. } = *self;
+        let new = Service::new(self.program.restore(network, monitor)?, started, is_first);
+        Ok(Service { is_ready: true, has_logged_ready, leads, disk_has_failed, ..new })
+    }
+}
+
 fn is_stopped_by(signal: StopSignal, exit: Exit) -> bool {
     matches!(exit, Exit::Code(_)) || exit == Exit::Signal(signal.number())
 }
@@ -71,17 +116,9 @@ impl Server {
             Ok(mut program) => {
                 program.supervisor.add_damaged(cx.stable().damaged_files.clone());
                 self.service = Some(Service {
-                    program,
                     phase: removed_by.map_or(Phase::Serving, Phase::Rejoining),
-                    guests: Vec::new(),
-                    started: self.now(cx),
-                    is_first,
-                    is_ready: false,
-                    has_logged_ready: false,
-                    has_been_asked: false,
-                    leads: None,
                     disk_has_failed: !cx.stable().damaged.is_empty(),
-                    life: None,
+                    ..Service::new(program, self.now(cx), is_first)
                 });
             }
             Err(why) => cx.fact(Fact::Undecided { why: no_start(&self.monitor, cx.id(), &format!(": {why}")) }),

@@ -1,11 +1,12 @@
 //! Prepares the cluster before the time of a run begins.
 //!
 //! The machines work on a `bench`, which has no faults. `folders` runs `config.setup` there, once for all seeds. Each
-//! run then boots its servers from these folders, waits until all are ready, and runs `config.cluster_setup`. Only then
-//! do the engine's nodes take over the running machines, so nothing in the engine knows of a set-up.
+//! run then lets `boot` start its servers from these folders, and runs `config.cluster_setup`. Only then do the engine's
+//! nodes take over the running machines, so nothing in the engine knows of a set-up.
 
 mod alone;
 mod bench;
+mod boot;
 mod folders;
 mod job;
 
@@ -14,7 +15,7 @@ use super::composer::Composer;
 use super::shared::Shared;
 use crate::config::Config;
 use crate::family::Fact;
-use bench::{Bench, Seat};
+use bench::Seat;
 use splitbrain_core::node::host::Inputs;
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
@@ -33,13 +34,13 @@ struct Rack {
     streams: Vec<Stream>,
     /// The machines that no node has taken over yet.
     seats: Vec<Option<Seat>>,
-    snapshot: Snapshot,
+    prepared: Prepared,
     shared: Shared,
 }
 
 /// The data folders of all nodes at some time.
 #[derive(Clone, Default)]
-struct Snapshot {
+struct Prepared {
     images: Vec<Image>,
     /// What the programs of each node have asserted until then.
     assertions: Vec<Vec<Fact>>,
@@ -81,18 +82,7 @@ pub fn enrol(random: Stream, cx: &mut Context<Server>) {
 impl Rack {
     fn set_up(&mut self, monitor: &Rc<Monitor>) -> Result<(), String> {
         let prepared = folders::prepared(&self.configs, monitor)?;
-        let mut bench = Bench::new(&self.configs, &self.streams, &prepared, self.shared.clone(), monitor)?;
-        if prepared.awaits_signal {
-            if !bench.await_signal()? {
-                return Err(format!(
-                    "no program calls `setup_complete` within `recovery`, {}",
-                    self.configs[0].recovery
-                ));
-            }
-            self.shared.borrow_mut().has_begun_on_signal = true;
-            bench.nodes().into_iter().try_for_each(|node| bench.step(node, Server::notice_readiness))?;
-        }
-        bench.start_servers(&bench.nodes())?;
+        let mut bench = boot::ready_bench(&self.configs, &self.streams, &prepared, &self.shared, monitor)?;
 
         let first = NodeId::new(0);
         bench.step(first, Server::start_cluster_setup)?;
@@ -103,7 +93,7 @@ impl Rack {
         self.shared.borrow_mut().composer = Composer::new(commands, self.streams[0].part(2));
         bench.begin_tests()?;
 
-        self.snapshot = bench.snapshot()?;
+        self.prepared = bench.prepared()?;
         self.seats = bench.seats.into_iter().map(Some).collect();
         Ok(())
     }
@@ -120,11 +110,11 @@ pub fn hand_over(server: &mut Server, cx: &mut Context<Server>) {
         seat.facts.into_iter().filter(|fact| !matches!(fact, Fact::Committed { .. })).for_each(|fact| cx.fact(fact));
         seat.packets.into_iter().for_each(|sent| cx.send(sent.to, sent.packet));
     } else if !cx.stable().is_installed {
-        rack.snapshot.assertions.get(index).into_iter().flatten().for_each(|fact| cx.fact(fact.clone()));
+        rack.prepared.assertions.get(index).into_iter().flatten().for_each(|fact| cx.fact(fact.clone()));
         cx.log(|| "gets its folder as it was at the end of the set-up".to_owned());
     }
 
-    (server.image, server.origin) = (rack.snapshot.images.get(index).cloned(), rack.snapshot.time);
+    (server.image, server.origin) = (rack.prepared.images.get(index).cloned(), rack.prepared.time);
     server.has_run_before = true;
     server.install(cx);
 }

@@ -9,13 +9,13 @@ use splitbrain_core::node::{Context, Digest, Nanos, NodeId, Purpose, Stream};
 use splitbrain_host::disk::Image;
 use splitbrain_host::process::Process;
 use splitbrain_kernel::network::Network;
-use splitbrain_supervisor::{Machine, StartError, Supervisor, WarmUp};
+use splitbrain_supervisor::{Machine, SharedNetwork, Snapshot, StartError, Supervisor};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The number of bytes in all snapshots of this process. Further drivers start cold.
+/// The number of bytes in the snapshots of all drivers in this process. Further drivers start cold.
 const MEMORY_MAX: usize = 1 << 30;
 /// The machines of drivers take the numbers from 1 to this one in turn.
 const MACHINES: u32 = 63;
@@ -28,7 +28,10 @@ enum Known {
     /// It needs the network before its first request, has threads, or starts quickly anyway.
     HasNoWarmUp,
     HasNoSnapshot,
-    Saved(Arc<WarmUp>),
+    Saved {
+        snapshot: Arc<Snapshot>,
+        initial_changes: u64,
+    },
 }
 
 fn known() -> MutexGuard<'static, BTreeMap<(u128, u32), Known>> {
@@ -36,7 +39,7 @@ fn known() -> MutexGuard<'static, BTreeMap<(u128, u32), Known>> {
 }
 
 fn memory_in_use() -> usize {
-    known().values().filter_map(|known| if let Known::Saved(warm_up) = known { warm_up.size() } else { None }).sum()
+    known().values().map(|known| if let Known::Saved { snapshot, .. } = known { snapshot.size() } else { 0 }).sum()
 }
 
 /// A machine for drivers. It shares the node's network, and has its own copy of the initial files.
@@ -79,54 +82,59 @@ impl Server {
     fn warm_driver(&mut self, cx: &Context<Self>) -> Result<Option<(Desk, Process)>, StartError> {
         let start = self.shared.borrow().warm_ups.get(&cx.id()).copied().unwrap_or(0);
         let options = cx.config().machine(self.plan.driver.as_slice(), &self.plan, (cx.id(), cx.nodes()), 0);
-        let key = (Digest::of(&(format!("{options:?}"), &self.plan.files)), start);
+        let key =
+            (Digest::of(&(format!("{options:?} {:?}", self.monitor.yield_points.borrow()), &self.plan.files)), start);
 
         let earlier = known().get(&key).cloned();
         let uses_snapshots = self.monitor.uses_snapshots && !cx.config().trace_calls;
-        let (desk, mut supervisor, warm_up) = match earlier {
+        let (desk, mut supervisor) = match earlier {
             Some(Known::HasNoWarmUp) => return Ok(None),
-            Some(Known::Saved(warm_up)) if uses_snapshots => {
-                let (desk, mut supervisor) = self.begin_warm_up(start, cx)?;
-                if !supervisor.restore(&warm_up) {
+            Some(Known::Saved { snapshot, initial_changes }) if uses_snapshots => {
+                let Ok(supervisor) = Supervisor::restore(&snapshot, own_network(start, cx), self.monitor.clone())
+                else {
                     known().insert(key, Known::HasNoSnapshot);
-                    drop((supervisor, desk));
                     return self.warm_driver(cx);
-                }
+                };
                 self.monitor.has_used_snapshot.set(true);
-                (desk, supervisor, warm_up)
+                (Desk { machine: supervisor.machine().clone(), initial_changes }, supervisor)
             }
             _ => {
-                let saves = uses_snapshots && earlier.is_none() && memory_in_use() < MEMORY_MAX;
-                let (desk, mut supervisor) = self.begin_warm_up(start, cx)?;
-                let Some(warm_up) = supervisor.warm_up(saves).map(Arc::new) else {
+                let Some((desk, supervisor)) = self.warm_up(start, cx)? else {
                     known().insert(key, Known::HasNoWarmUp);
                     return Ok(None);
                 };
-                if saves {
-                    let fits = warm_up.size().is_some_and(|size| memory_in_use() + size <= MEMORY_MAX);
-                    known().insert(key, if fits { Known::Saved(warm_up.clone()) } else { Known::HasNoSnapshot });
+                if uses_snapshots && earlier.is_none() && memory_in_use() < MEMORY_MAX {
+                    let snapshot = supervisor.save().ok().filter(|it| memory_in_use() + it.size() <= MEMORY_MAX);
+                    let saved = |it| Known::Saved { snapshot: Arc::new(it), initial_changes: desk.initial_changes };
+                    known().insert(key, snapshot.map_or(Known::HasNoSnapshot, saved));
                 }
-                (desk, supervisor, warm_up)
+                (desk, supervisor)
             }
         };
         self.shared.borrow_mut().warm_ups.insert(cx.id(), start + 1);
 
         let life = self.random.next_word();
-        let joined = supervisor.join(&warm_up, self.network.clone(), self.random.part(life), self.now(cx));
-        joined.map_err(|error| StartError::System(format!("it has gone after its warm-up: {error}")))?;
+        supervisor.join(self.network.clone());
+        supervisor.reseed(self.random.part(life), self.now(cx));
         Ok(Some((desk, self.process_of(supervisor, cx))))
     }
 
-    /// Starts a driver on a new machine, with nothing that depends on the run.
-    fn begin_warm_up(&self, start: u32, cx: &Context<Self>) -> Result<(Desk, Supervisor), StartError> {
+    /// Starts a driver on a new machine, with nothing that depends on the run. Returns `None` if it has no warm-up.
+    fn warm_up(&self, start: u32, cx: &Context<Self>) -> Result<Option<(Desk, Supervisor)>, StartError> {
         let desk = self.new_desk(1 + start % MACHINES, cx)?;
-        let random = Stream::new(start.into(), Purpose::Choices, cx.id().index() as u64);
-        let network = Network::new(address(cx.id()), NodeId::all(cx.nodes()).map(address).collect(), random.part(2));
-
-        let network = Rc::new(RefCell::new(network));
+        let (network, random) = (own_network(start, cx), own_stream(start, cx));
         let mut supervisor =
             Supervisor::start(desk.machine.clone(), 0, network, random, Nanos::ZERO, self.monitor.clone())?;
         supervisor.describe_calls(cx.config().trace_calls);
-        Ok((desk, supervisor))
+        Ok(supervisor.warm_up().then_some((desk, supervisor)))
     }
+}
+
+fn own_stream(start: u32, cx: &Context<Server>) -> Stream {
+    Stream::new(start.into(), Purpose::Choices, cx.id().index() as u64)
+}
+
+fn own_network(start: u32, cx: &Context<Server>) -> SharedNetwork {
+    let hosts = NodeId::all(cx.nodes()).map(address).collect();
+    Rc::new(RefCell::new(Network::new(address(cx.id()), hosts, own_stream(start, cx).part(2))))
 }

@@ -46,7 +46,32 @@ pub struct Files {
     rewritten: Vec<(Identity, Weak<()>)>,
 }
 
+/// The same in a snapshot, which is taken between two steps and before any fault.
+pub struct SavedFiles {
+    syncs: u64,
+    read_only_path: Option<String>,
+    seen: Vec<Identity>,
+}
+
+impl SavedFiles {
+    /// `moved` gives the identity that a file has on the new machine.
+    pub fn restore(&self, moved: impl Fn(Identity) -> Identity) -> Files {
+        let seen = self.seen.iter().copied().map(moved).collect();
+        Files { syncs: self.syncs, read_only_path: self.read_only_path.clone(), seen, ..Files::default() }
+    }
+}
+
 impl Files {
+    /// Returns `None` while closing a file would begin a write-back.
+    pub fn save(&self) -> Option<SavedFiles> {
+        let Files { syncs, has_space: _, needs_space: _, read_only_path, damaged: _, seen, rewritten } = self;
+        rewritten.is_empty().then(|| SavedFiles {
+            syncs: *syncs,
+            read_only_path: read_only_path.clone(),
+            seen: seen.clone(),
+        })
+    }
+
     /// Returns the number that replaces the real inode of such a file, which differs between runs.
     pub fn shown_inode(&mut self, file: Identity) -> u64 {
         if let Some(index) = self.seen.iter().position(|other| *other == file) {

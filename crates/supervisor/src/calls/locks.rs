@@ -29,7 +29,7 @@ pub fn lock(tasks: &mut Tasks, call: &Call) -> Handled {
     if without_wait == command as i32 {
         return RUN;
     }
-    match tasks.threads[call.index].inject(call.number, [descriptor, without_wait as u64, range, 0]) {
+    match tasks.threads[call.index].at_call().inject(call.number, [descriptor, without_wait as u64, range, 0]) {
         Err(Errno::EAGAIN) => call.wait(Blocker::Lock),
         result => {
             tasks.retry_locks();

@@ -36,7 +36,7 @@ mod words;
 
 pub use acts::{act_of, kind_of};
 pub use call::{Action, After, Call, Handled, name};
-pub use disk::{Files, report_closed};
+pub use disk::{Files, SavedFiles, report_closed};
 pub use dispatch::{before_read, finish, handle, note_inputs};
 pub use signalfd::show_signals;
 pub use timers::Timers;

@@ -19,7 +19,7 @@ pub fn semaphores(tasks: &mut Tasks, call: &Call) -> Handled {
     let [set, operations, count, timeout, ..] = call.arguments;
     let timeout = if call.number == libc::SYS_semtimedop { call.memory.time(timeout, 1)? } else { None };
 
-    let thread = &tasks.threads[call.index];
+    let thread = tasks.threads[call.index].at_call();
     let attempt = |no_time| thread.inject(libc::SYS_semtimedop, [set, operations, count, no_time]);
     match thread.with_bytes(&NO_TIME, attempt) {
         Ok(_) => {

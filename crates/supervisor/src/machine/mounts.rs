@@ -1,6 +1,6 @@
 //! What a program sees of the file system: the host's files, read-only, and private folders in memory.
 
-use super::{CLOCK_FILE, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
+use super::{CLOCK_FILE, Mount, Options, PRIVATE_ROOT, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
 use crate::sys;
 use nix::fcntl::{AT_FDCWD, OFlag, open};
 use nix::mount::{MsFlags, mount};
@@ -105,7 +105,7 @@ pub fn steps(options: &Options) -> Vec<Step> {
         Step::Name(options.host_name.clone()),
         Step::Detach,
         Step::ReadOnly(text("/")),
-        Step::Mount(text("/sys"), "tmpfs", "size=1g"),
+        Step::Mount(text(PRIVATE_ROOT), "tmpfs", "size=1g"),
     ];
     let folders = ["", "dev", "dev/pts", "etc", "proc", "var"].into_iter().chain(PRIVATE).chain([WORKING_DIRECTORY]);
     steps.extend(folders.map(|folder| Step::Folder(staged(folder))));

@@ -186,12 +186,13 @@ pub fn confirming(parent: &Job, alarm: &Alarm) -> Job {
 
 /// Replaces all faults of a run that begin after the time of a failpoint, which is the first of the new ones.
 fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, length: Nanos) -> Job {
-    let mut faults = parent.mutation.clone().unwrap_or_default().faults;
+    let Mutation { mut faults, boot_seed, .. } = parent.mutation.clone().unwrap_or_default();
     faults.retain(|fault| start_of(fault) <= time);
 
     let inherited = faults.len();
     faults.extend(added);
-    let mutation = Mutation { faults, length, steps: Vec::new(), prefix: Some(time), inherited, reads_first: true };
+    let (steps, prefix) = (Vec::new(), Some(time));
+    let mutation = Mutation { faults, length, steps, prefix, inherited, reads_first: true, boot_seed };
     Job { mutation: Some(mutation), ..parent.clone() }
 }
 

@@ -1,6 +1,6 @@
 //! Restarts one server on a bench, while the others stay down.
 
-use super::Snapshot;
+use super::Prepared;
 use super::bench::Bench;
 use crate::config::Config;
 use crate::node::Server;
@@ -23,7 +23,7 @@ pub fn restart_alone(configs: &[Config], node: NodeId, folder: Image, time: Nano
 
     let result = monitor.settle(|| {
         monitor.work.set(0);
-        let from = Snapshot { time, ..Snapshot::default() };
+        let from = Prepared { time, ..Prepared::default() };
         let mut bench = Bench::new(configs, &vec![random; configs.len()], &from, Shared::default(), &monitor)?;
         bench.step(node, |server, cx| {
             (server.image, server.has_run_before) = (Some(folder.clone()), true);

@@ -2,7 +2,7 @@
 //!
 //! Each error is a sentence for the user.
 
-use super::Snapshot;
+use super::Prepared;
 use crate::config::Config;
 use crate::family::Fact;
 use crate::node::host::{Server, Timer};
@@ -26,13 +26,12 @@ pub struct Bench<'a> {
     pub seats: Vec<Seat>,
     pub shared: Shared,
     monitor: &'a Rc<Monitor>,
-    now: Nanos,
+    pub now: Nanos,
 }
 
 /// A machine, and what it has done on the bench.
-#[derive(Default)]
-pub struct Seat {
-    pub server: Option<Server>,
+pub struct Seat<S = Server> {
+    pub server: Option<S>,
     pub disk: Disk,
     pub log: Vec<LogLine>,
     pub facts: Vec<Fact>,
@@ -43,21 +42,36 @@ pub struct Seat {
     wakes: Option<Nanos>,
 }
 
+#[derive(Clone)]
 pub struct Sent {
     pub to: NodeId,
     pub packet: Packet,
     arrives: Nanos,
 }
 
+impl<S> Seat<S> {
+    fn new(facts: Vec<Fact>) -> Self {
+        let (disk, log, packets) = Default::default();
+        Seat { server: None, disk, log, facts, packets, may_end: false, wakes: None }
+    }
+
+    /// Returns a copy with another server.
+    pub fn with<T>(&self, server: T) -> Seat<T> {
+        let Seat { server: _, disk, log, facts, packets, may_end, wakes } = self;
+        let (disk, log, facts, packets) = (disk.clone(), log.clone(), facts.clone(), packets.clone());
+        Seat { server: Some(server), disk, log, facts, packets, may_end: *may_end, wakes: *wakes }
+    }
+}
+
 impl<'a> Bench<'a> {
     pub fn new(
         configs: &'a [Config],
         streams: &[Stream],
-        from: &Snapshot,
+        from: &Prepared,
         shared: Shared,
         monitor: &'a Rc<Monitor>,
     ) -> Result<Self, String> {
-        let seats = configs.iter().map(|_| Seat::default()).collect();
+        let seats = configs.iter().map(|_| Seat::new(Vec::new())).collect();
         let mut bench = Bench { configs, seats, shared, monitor, now: from.time };
         for (node, random) in bench.nodes().into_iter().zip(streams) {
             bench.seats[node.index()].facts = from.assertions.get(node.index()).cloned().unwrap_or_default();
@@ -81,7 +95,7 @@ impl<'a> Bench<'a> {
     /// Replaces a machine with a new one.
     pub fn boot(&mut self, node: NodeId, random: Stream, image: Option<Image>) -> Result<(), String> {
         let (facts, shared) = (self.assertions(node), self.shared.clone());
-        self.seats[node.index()] = Seat { facts, ..Seat::default() };
+        self.seats[node.index()] = Seat::new(facts);
         self.with_context(node, |server, cx| server.insert(Server::boot(random, shared, cx)).image = image)
     }
 
@@ -202,7 +216,7 @@ impl<'a> Bench<'a> {
         Image(Arc::new(self.seats[node.index()].disk.files.cached.clone()))
     }
 
-    pub fn snapshot(&mut self) -> Result<Snapshot, String> {
+    pub fn prepared(&mut self) -> Result<Prepared, String> {
         for node in self.nodes() {
             self.step(node, |server, cx| {
                 server.install(cx);
@@ -211,6 +225,6 @@ impl<'a> Bench<'a> {
         }
         let images = self.nodes().into_iter().map(|node| self.image(node));
         let assertions = self.nodes().into_iter().map(|node| self.assertions(node)).collect();
-        Ok(Snapshot { images: images.collect(), assertions, time: self.now, ..Snapshot::default() })
+        Ok(Prepared { images: images.collect(), assertions, time: self.now, ..Prepared::default() })
     }
 }

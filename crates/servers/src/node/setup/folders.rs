@@ -1,6 +1,6 @@
 //! Runs `config.setup` on each node. The result depends on no seed, so all runs of this process share it.
 
-use super::Snapshot;
+use super::Prepared;
 use super::bench::Bench;
 use crate::config::Config;
 use crate::node::Server;
@@ -14,44 +14,44 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The latest results, by the settings of all nodes. A chart can have hundreds of settings.
-static PREPARED: Mutex<VecDeque<(String, Snapshot)>> = Mutex::new(VecDeque::new());
+static PREPARED: Mutex<VecDeque<(String, Prepared)>> = Mutex::new(VecDeque::new());
 const KEPT: usize = 8;
 
-pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, String> {
+pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Prepared, String> {
     // The other threads of a search wait here, and do not repeat the work.
     let (key, mut all) =
         (format!("{configs:?} {}", monitor.is_former), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
-    if let Some((_, snapshot)) = all.iter().find(|(other, _)| *other == key) {
-        return Ok(used(snapshot, monitor));
+    if let Some((_, result)) = all.iter().find(|(other, _)| *other == key) {
+        return Ok(used(result, monitor));
     }
 
     // A later run may ask what the set-up has read.
     let of_run = monitor.inputs.replace(Some(Inputs::default()));
     let work = monitor.work.get();
-    let snapshot = monitor.settle(|| prepare(configs, monitor));
+    let result = monitor.settle(|| prepare(configs, monitor));
     // Chance decides which run gets here first.
     monitor.work.set(work);
     let inputs = Arc::new(monitor.inputs.replace(of_run).unwrap_or_default());
 
-    all.push_front((key, Snapshot { inputs, ..snapshot? }));
+    all.push_front((key, Prepared { inputs, ..result? }));
     all.truncate(KEPT);
     Ok(used(&all[0].1, monitor))
 }
 
-fn used(snapshot: &Snapshot, monitor: &Monitor) -> Snapshot {
+fn used(result: &Prepared, monitor: &Monitor) -> Prepared {
     if monitor.records_inputs() {
-        snapshot.inputs.paths.iter().for_each(|(path, access)| monitor.note_path(path.clone(), *access));
+        result.inputs.paths.iter().for_each(|(path, access)| monitor.note_path(path.clone(), *access));
     }
-    snapshot.clone()
+    result.clone()
 }
 
 fn stream(node: NodeId) -> Stream {
     Stream::new(0, Purpose::Choices, node.index() as u64)
 }
 
-fn prepare(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, String> {
+fn prepare(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Prepared, String> {
     let streams: Vec<Stream> = NodeId::all(configs.len() as u32).map(stream).collect();
-    let mut bench = Bench::new(configs, &streams, &Snapshot::default(), Shared::default(), monitor)?;
+    let mut bench = Bench::new(configs, &streams, &Prepared::default(), Shared::default(), monitor)?;
     for node in bench.nodes() {
         set_up(&mut bench, node, &[])?;
     }
@@ -69,17 +69,17 @@ fn prepare(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, String
     }
     let nodes = bench.nodes();
     bench.run_until(configs[0].recovery, |bench| nodes.iter().all(|node| bench.server(*node).service.is_none()))?;
-    let snapshot = bench.snapshot()?;
+    let result = bench.prepared()?;
 
     // Nothing but a trial can tell whether an unchanged program will call `setup_complete`.
     let awaits_signal = match configs[0].setup_complete {
         Some(given) => given,
         None => {
             configs[0].has_tests()
-                && Bench::new(configs, &streams, &snapshot, Shared::default(), monitor)?.await_signal()?
+                && Bench::new(configs, &streams, &result, Shared::default(), monitor)?.await_signal()?
         }
     };
-    Ok(Snapshot { awaits_signal, ..snapshot })
+    Ok(Prepared { awaits_signal, ..result })
 }
 
 /// Prepares a folder once. If the command calls another node, as a standby does for its first copy, that node is set up
