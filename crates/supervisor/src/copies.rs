@@ -1,7 +1,7 @@
 //! Keeps the runs of different threads independent.
 //!
-//! A new machine begins as a copy of this process, so for a moment it holds the descriptors of all other runs. A pipe
-//! or socket that one of them closes stays open during that time, which a program must never see.
+//! A new machine begins with copies of all descriptors of this process, so for a moment it holds those of other runs. A
+//! pipe or socket that one of them closes stays open during that time, which a program must never see.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{PoisonError, RwLock};

@@ -114,6 +114,8 @@ impl From<libc::stat> for Identity {
 pub struct Machine {
     pub(crate) options: Options,
     init: Init,
+    /// The first process reads it, so it must be dropped after that.
+    _plan: Box<init::Plan>,
     /// The program's standard input, and its other end until the input is over.
     pub(crate) input: PipeReader,
     feed: Mutex<Option<PipeWriter>>,
@@ -182,16 +184,10 @@ impl Machine {
         let pipe = || io::pipe().map_err(|error| StartError::System(format!("no pipe can be created: {error}")));
         let (input, stdout, stderr, (mut failure, report)) = (pipe()?, pipe()?, pipe()?, pipe()?);
 
-        let plan = init::Plan::new(&options)?;
-        let namespaces = libc::CLONE_NEWUSER
-            | libc::CLONE_NEWPID
-            | libc::CLONE_NEWNS
-            | libc::CLONE_NEWNET
-            | libc::CLONE_NEWUTS
-            | libc::CLONE_NEWIPC;
+        let plan = Box::new(init::Plan::new(&options)?);
         let streams = [input.0.as_fd(), stdout.1.as_fd(), stderr.1.as_fd()];
         let init = copies::during(|| {
-            let init = sys::fork(namespaces, &mut || plan.run(streams, report.as_fd()));
+            let init = plan.spawn(streams, report.as_fd());
             drop(report);
             init.inspect(|_| _ = failure.read_exact(&mut [0]))
         });
@@ -225,6 +221,7 @@ impl Machine {
         Ok(Machine {
             options,
             init,
+            _plan: plan,
             input: input.0,
             feed: Mutex::new(Some(input.1)),
             _unread,

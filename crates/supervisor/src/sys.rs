@@ -1,6 +1,7 @@
 //! The calls for which nix has no safe wrapper. Its `waitpid` and `cont` do not know real-time signals.
 #![expect(unsafe_code, reason = "this module wraps raw system calls")]
 
+mod spawn;
 mod traps;
 
 use nix::errno::Errno;
@@ -12,6 +13,7 @@ use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
 use std::ptr::{NonNull, null, null_mut};
 use std::sync::atomic::AtomicU64;
 
+pub use spawn::Stack;
 pub use traps::Traps;
 
 /// Makes a system call.
@@ -29,23 +31,8 @@ fn plain(number: c_long, [a, b, c]: [usize; 3]) -> nix::Result<c_long> {
     unsafe { call(number, [a, b, c, 0, 0]) }
 }
 
-/// Runs `child` in a copy of this process, which ends with the returned code.
-///
-/// The copy has no other threads, so locks that they held stay locked. `child` must not allocate.
-pub fn fork(flags: c_int, child: &mut dyn FnMut() -> u8) -> nix::Result<Pid> {
-    assert!(flags & libc::CLONE_VM == 0, "the copy needs its own memory");
-    match plain(libc::SYS_clone, [(flags | libc::SIGCHLD) as usize, 0, 0])? {
-        0 => {
-            let code = child();
-            // SAFETY: this ends the copy without running destructors of the original.
-            unsafe { libc::_exit(code.into()) }
-        }
-        child => Ok(Pid::from_raw(child as i32)),
-    }
-}
-
-/// Makes three descriptors the standard streams and `fourth` descriptor 3, and closes all others. Only for a copy from
-/// [`fork`], which never drops their owners.
+/// Makes three descriptors the standard streams and `fourth` descriptor 3, and closes all others. Only for a process from
+/// [`Stack::spawn`], which never drops their owners.
 pub fn keep_only(streams: [BorrowedFd; 3], fourth: BorrowedFd) -> nix::Result<OwnedFd> {
     for (to, from) in streams.into_iter().chain([fourth]).enumerate() {
         plain(libc::SYS_dup2, [from.as_raw_fd() as usize, to, 0])?;

@@ -1,13 +1,14 @@
 //! The first process of a machine, and the start of the program.
 //!
-//! Both run in a copy of the supervisor's process and must not allocate, so [`Plan::new`] prepares everything.
+//! Both run in the memory of the supervisor and must not allocate, so [`Plan::new`] prepares everything.
 
 use super::mounts::{self, Step};
 use super::{COMMAND_FILE, Command, Input, Limits, Options, StartError};
-use crate::sys::{self, Strings};
+use crate::sys::{self, Stack, Strings};
 use crate::table;
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
+use nix::libc;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::personality::{self, Persona};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
@@ -15,7 +16,7 @@ use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::stat::{Mode, umask};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::sys::{prctl, ptrace};
-use nix::unistd::{dup2_stdin, getpid, read, setsid, unlink, write};
+use nix::unistd::{Pid, dup2_stdin, getpid, read, setsid, unlink, write};
 use seccompiler::BpfProgram;
 use std::ffi::{CString, OsStr};
 use std::os::fd::{AsFd, BorrowedFd};
@@ -26,6 +27,9 @@ pub struct Plan {
     commands: Vec<Prepared>,
     filter: BpfProgram,
     limits: Limits,
+    /// Those of the first process, and of its latest child until that has executed its program.
+    own_stack: Stack,
+    stack_of_child: Stack,
 }
 
 struct Prepared {
@@ -58,7 +62,15 @@ impl Prepared {
 impl Plan {
     pub fn new(options: &Options) -> Result<Plan, StartError> {
         let commands = options.commands.iter().map(Prepared::new).collect::<Result<_, _>>()?;
-        Ok(Plan { steps: mounts::steps(options), commands, filter: table::filter(), limits: options.limits })
+        let (own_stack, stack_of_child) = (Stack::new(), Stack::new());
+        Ok(Plan {
+            steps: mounts::steps(options),
+            commands,
+            filter: table::filter(),
+            limits: options.limits,
+            own_stack,
+            stack_of_child,
+        })
     }
 
     /// Explains what [`Plan::run`] has reported.
@@ -69,9 +81,20 @@ impl Plan {
         }
     }
 
+    /// Creates the first process in new namespaces. The plan must stay where it is until that has been killed.
+    pub fn spawn(&self, streams: [BorrowedFd; 3], report: BorrowedFd) -> nix::Result<Pid> {
+        let namespaces = libc::CLONE_NEWUSER
+            | libc::CLONE_NEWPID
+            | libc::CLONE_NEWNS
+            | libc::CLONE_NEWNET
+            | libc::CLONE_NEWUTS
+            | libc::CLONE_NEWIPC;
+        self.own_stack.spawn(namespaces, move || self.run(streams, report))
+    }
+
     /// Is the first process. Writes a byte to `report` when it has closed all other descriptors. If a step then fails,
     /// writes its number and its error, and returns.
-    pub fn run(&self, streams: [BorrowedFd; 3], report: BorrowedFd) -> u8 {
+    fn run(&self, streams: [BorrowedFd; 3], report: BorrowedFd) -> u8 {
         let Ok(report) = sys::keep_only(streams, report) else { return 1 };
         let _ = write(&report, &[0]);
 
@@ -104,8 +127,8 @@ impl Plan {
 
             let mut request = [0; 2];
             if open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty()).and_then(|file| read(file, &mut request)).is_ok() {
-                let mut program = || self.execute(request).err().map_or(0, |error| error as u8);
-                if unlink(COMMAND_FILE).and_then(|()| sys::fork(0, &mut program)).is_err() {
+                let program = move || self.execute(request).err().map_or(0, |error| error as u8);
+                if unlink(COMMAND_FILE).and_then(|()| self.stack_of_child.spawn(0, program)).is_err() {
                     return 1;
                 }
             }
