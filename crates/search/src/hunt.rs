@@ -202,8 +202,7 @@ impl Hunt<'static> {
             let FailureKind { reason, cause } = kind;
             self.found.push(Found { seed, after: self.count, drawn, reason, cause, evidence, by_plan });
 
-            let injections = result.coverage.unwrap_or_default().injections;
-            self.strikes.push(injections.into_iter().map(|injection| injection.text).collect());
+            self.strikes.push(result.coverage.unwrap_or_default().strikes());
         }
         self.found[index].by_plan[plan] += 1;
     }

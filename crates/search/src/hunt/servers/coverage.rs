@@ -141,6 +141,21 @@ impl Coverage {
         }
     }
 
+    /// Describes each injection. Errors that keep coming at a place share a line.
+    pub fn strikes(&self) -> Vec<String> {
+        let errors_at = |place| {
+            let all = self.injections.iter().enumerate();
+            all.filter(move |(_, it)| it.action == FailpointAction::Error && it.place == place).map(|(index, _)| index)
+        };
+        let line = |(index, it): (usize, &Injection)| match errors_at(it.place).count() {
+            count @ 2.. if it.action == FailpointAction::Error => {
+                (errors_at(it.place).next() == Some(index)).then(|| format!("{}, {count} times in all", it.text))
+            }
+            _ => Some(it.text.clone()),
+        };
+        self.injections.iter().enumerate().filter_map(line).collect()
+    }
+
     /// After an error, a server may fail in ways that nobody would call a bug.
     pub(super) fn allows_injection(&self) -> bool {
         self.injections.len() < DEPTH_MAX && self.injections.iter().all(|it| it.action != FailpointAction::Error)

@@ -78,9 +78,14 @@ const fn step(does: Does, on: Whom, begins: Begins) -> Step {
 }
 
 /// The steps that a hunt first tries alone.
-const ALONE: [Step; 3] =
-    [step(LosePower, All, Later), step(Restart, Leader, Later), step(KillAfterActions, All, Later)];
-/// The steps that make nodes differ in what they know. It then tries each with the restarts that make them forget.
+const ALONE: [Step; 4] = [
+    step(LosePower, All, Later),
+    step(Restart, Leader, Later),
+    step(KillAfterActions, All, Later),
+    step(StallDisk, Leader, Later),
+];
+/// The steps that make nodes differ in what they know. It then tries each with the restarts that make them forget,
+/// and alone, because a restart can also end a wrong belief.
 const HINDRANCES: [(Does, Whom); 7] = [
     (Cut, One),
     (StallDisk, All),
@@ -143,10 +148,13 @@ impl Cluster {
         };
         // Each hindrance comes once before any comes again.
         let pair = |round, (index, (does, on))| vec![step(does, on, Later), restart(on, round + index)];
-        let pairs = (0..3).flat_map(|round| HINDRANCES.into_iter().enumerate().map(move |it| pair(round, it)));
+        let pairs = |round| HINDRANCES.into_iter().enumerate().map(move |it| pair(round, it));
+        let alone = HINDRANCES.map(|(does, on)| vec![step(does, on, Later)]);
 
         let mut episodes = vec![Vec::new()];
-        for episode in ALONE.into_iter().map(|step| vec![step]).chain(pairs) {
+        for episode in
+            ALONE.into_iter().map(|step| vec![step]).chain(pairs(0)).chain(pairs(1)).chain(alone).chain(pairs(2))
+        {
             let fitted: Option<Vec<Step>> = episode.into_iter().map(|step| self.fitted(step)).collect();
             episodes.extend(fitted.filter(|episode| !episodes.contains(episode)));
         }
