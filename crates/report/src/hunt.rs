@@ -210,9 +210,9 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
     }
     lines.extend(examined.into_iter().flat_map(|it| it.disks.losses()).map(|loss| format!("  disk     {loss}")));
     lines.extend(examined.and_then(|it| it.disks.file_systems()).map(|models| format!("  models   {models}")));
+    lines.push(format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")));
+    lines.extend(drawn(scenario).map(|drawn| format!("  drawn    {drawn}")));
     lines.extend([
-        format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")),
-        format!("  drawn    {}", drawn(scenario).unwrap_or_default()),
         format!("  repeat   {}", run_command("run", scenario, found.seed)),
         format!("  trace    {} --why", run_command("trace", scenario, found.seed)),
     ]);

@@ -16,7 +16,8 @@ pub type Progress = fn(&str);
 /// Carries options down to the programs of a run, and their findings back up.
 #[derive(Default)]
 pub struct Monitor {
-    /// The number of turns that threads have had. Unlike the real time, this measure of a cost is exact.
+    /// The turns that threads have had, and further ones for the code that they have read. Unlike the real time, this
+    /// measure of a cost is the same in every run of a seed.
     pub work: Cell<u64>,
     /// Whether nodes log every detail, such as each system call. Only logs may depend on this.
     pub logs_details: bool,

@@ -15,6 +15,11 @@ use std::rc::Rc;
 /// The maximum number of bytes that one call transfers. The program repeats the call for the rest.
 pub(super) const TRANSFER_MAX: usize = 1 << 25;
 
+/// What a program reads from the host is mostly code for an interpreter. This many bytes cost about as much as a turn.
+const CODE_PER_TURN: u64 = 128;
+/// A larger buffer says nothing about the size of the file.
+const CODE_MAX: u64 = 8 << 10;
+
 /// Returns the descriptor through which a call reads or writes. A socket stays the same while the call waits.
 fn hold(program: &mut Program, call: &Call) -> nix::Result<Rc<Descriptor>> {
     let descriptor = program.tasks.threads[call.index]
@@ -30,6 +35,10 @@ pub fn read(program: &mut Program, call: &Call) -> Handled {
     match &*descriptor {
         Descriptor::Entropy => fill_randomly(program, call, &call.buffers()?),
         Descriptor::Volatile(file, kind) => read_volatile(program, call, file, *kind),
+        Descriptor::File if call.number == libc::SYS_read => {
+            program.monitor.work.update(|work| work + call.arguments[2].min(CODE_MAX) / CODE_PER_TURN);
+            RUN
+        }
         Descriptor::File | Descriptor::Private(..) | Descriptor::Output(_) => RUN,
         Descriptor::Socket(socket) if matches!(call.number, libc::SYS_accept | libc::SYS_accept4) => {
             sockets::accept(program, call, &descriptor, socket)

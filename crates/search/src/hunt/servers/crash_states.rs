@@ -20,11 +20,12 @@ use std::collections::BTreeMap;
 /// names, and all changes but one, on both file systems.
 const FIRST_STATES: [Option<u32>; 7] = [None, Some(1), Some(2), Some(3), Some(10), Some(9), Some(11)];
 
-/// The work of the restarts, in eighths of that of their run: for places that it is the first to reach, for the first
-/// states of others, and for all further states.
-const SHARE_OF_NEW: u64 = 12;
+/// The work of the restarts, in sixteenths of that of their run: for places that it is the first to reach, for others
+/// that have had no state, for their other first states, and for all further states.
+const SHARE_OF_NEW: u64 = 16;
+const SHARE_OF_UNTRIED: u64 = 8;
 const SHARE_OF_FIRST: u64 = 3;
-const SHARE_OF_REST: u64 = 1;
+const SHARE_OF_REST: u64 = 2;
 /// Drawing a state is not free, even if it turns out to be a known one.
 const DRAWS_MAX: usize = 200;
 
@@ -62,6 +63,7 @@ impl Candidate {
         match self.tried as usize {
             tried if tried >= FIRST_STATES.len() => SHARE_OF_REST,
             _ if self.is_new => SHARE_OF_NEW,
+            0 => SHARE_OF_UNTRIED,
             _ => SHARE_OF_FIRST,
         }
     }
@@ -106,7 +108,7 @@ pub fn try_some(
     let mut candidates = candidates(calls, known, draws);
 
     for _ in 0..DRAWS_MAX {
-        let affordable = candidates.iter_mut().filter(|candidate| spent * 8 < work * candidate.share());
+        let affordable = candidates.iter_mut().filter(|candidate| spent * 16 < work * candidate.share());
         let Some(candidate) = affordable.max_by_key(|it| it.weight / u64::from(1 + it.tried)) else { break };
         let choice = candidate.next_choice(is_durable, draws);
         candidate.tried += 1;
