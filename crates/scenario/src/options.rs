@@ -33,7 +33,7 @@ pub struct RunOptions {
     pub repeat: Repeat,
     /// Receives a line after each step of a server.
     pub progress: Option<Progress>,
-    /// Lets drivers start from the snapshots of earlier runs in this process.
+    /// Lets drivers and servers start from the snapshots of earlier runs in this process.
     pub snapshots: bool,
     /// Fills [`Observations::inputs`].
     pub inputs: bool,
@@ -75,7 +75,7 @@ pub struct Observations {
     pub places: Observed,
     /// The first sign that the scenario does not fit its programs. It proves that only in a run without faults.
     pub obstacle: Option<Obstacle>,
-    /// Whether a driver has started from a snapshot.
+    /// Whether a driver or the cluster has started from a snapshot.
     pub has_used_snapshot: bool,
     /// What programs have read although it is not simulated.
     pub host_inputs: Vec<String>,

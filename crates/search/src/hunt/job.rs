@@ -34,6 +34,9 @@ pub(super) struct Job {
     /// Whether it runs the scenario as it is written, without the draws of a swarm.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_plain: bool,
+    /// The value of `config.boot_seed`, which it shares with other runs of servers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub boot_seed: Option<u64>,
 }
 
 /// The result of a single run.
@@ -63,7 +66,7 @@ pub(super) struct RunResult {
 
 impl Job {
     pub fn new(plan: usize, seed: u64) -> Job {
-        Job { plan, seed, redraw: Vec::new(), mutation: None, except: Vec::new(), is_plain: false }
+        Job { plan, seed, redraw: Vec::new(), mutation: None, except: Vec::new(), is_plain: false, boot_seed: None }
     }
 
     /// Returns the run that `run` makes of a scenario.

@@ -74,8 +74,8 @@ const CONFIRMATIONS_MAX: u32 = 2;
 /// An episode that has led to a rare place may grow to this many steps.
 const STEPS_MAX: usize = 4;
 
-/// This many short runs start their servers in the same way, and so do their branches. A snapshot can replace that.
-const RUNS_PER_BOOT: usize = 8;
+/// Servers with a set-up start in the same way for this many runs, so that a snapshot can replace their start.
+const RUNS_PER_BOOT: usize = 16;
 
 /// The first runs of a hunt, which give the branches something to choose from.
 const OPENING: [Turn; 6] = [Turn::Own, Turn::Short, Turn::Short, Turn::Short, Turn::Short, Turn::Short];
@@ -100,8 +100,8 @@ pub(super) struct Servers<'a> {
     alarms: BTreeMap<String, u32>,
     is_first_shard: bool,
     runs: usize,
-    /// The seeds of the short runs, if the servers start before a run.
-    short_seeds: Option<Vec<u64>>,
+    /// The first seed of the runs that now share a start.
+    boot_seed: u64,
 }
 
 impl<'a> Servers<'a> {
@@ -127,12 +127,15 @@ impl<'a> Servers<'a> {
             alarms: BTreeMap::new(),
             is_first_shard: shard == 0,
             runs: 0,
-            short_seeds: candidates[roles.short].swarm.plain().harness().abilities.has_setup.then(Vec::new),
+            boot_seed: 0,
         }
     }
 
     /// `cluster` may be spared some faults.
     fn next(&mut self, seed: u64, cluster: &Cluster, draws: &mut Stream) -> (Turn, Job) {
+        if self.runs.is_multiple_of(RUNS_PER_BOOT) {
+            self.boot_seed = seed;
+        }
         self.runs += 1;
         if self.runs == 1 && self.is_first_shard {
             return (Turn::Own, Job::as_written(self.candidates, seed));
@@ -157,27 +160,20 @@ impl<'a> Servers<'a> {
                 if steps.len() < STEPS_MAX && pick(&[true, false], draws) {
                     steps.push(cluster.random_step(draws));
                 }
-                self.short_run(seed, steps, cluster, draws)
+                short_run(seed, steps, cluster, draws)
             }),
         };
 
         // A turn that has nothing to try goes to a short run too.
-        let job = job.unwrap_or_else(|| {
+        let mut job = job.unwrap_or_else(|| {
             let steps = self.episodes.pop_front().unwrap_or_else(|| cluster.random_episode(draws));
-            self.short_run(seed, steps, cluster, draws)
+            short_run(seed, steps, cluster, draws)
         });
-        (turn, job)
-    }
-
-    fn short_run(&mut self, seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
-        let boot_seed = self.short_seeds.as_mut().map(|seeds| {
-            seeds.push(seed);
-            seeds[(seeds.len() - 1) / RUNS_PER_BOOT * RUNS_PER_BOOT]
-        });
-        Job {
-            mutation: Some(Mutation { boot_seed, ..cluster.short_run(steps, draws) }),
-            ..Job::new(cluster.short, seed)
+        // A branch keeps the start of its parent.
+        if cluster.shares_boots && job.prefix().is_none() {
+            job.boot_seed = Some(self.boot_seed);
         }
+        (turn, job)
     }
 
     fn next_plan(&mut self) -> Option<usize> {
@@ -218,6 +214,10 @@ impl<'a> Servers<'a> {
         }
         coverage
     }
+}
+
+fn short_run(seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
+    Job { mutation: Some(cluster.short_run(steps, draws)), ..Job::new(cluster.short, seed) }
 }
 
 impl Strategy for Servers<'_> {
@@ -271,10 +271,14 @@ impl Strategy for Servers<'_> {
 
     fn draw(&self, job: &Job) -> Box<dyn Runnable> {
         let swarm = &self.candidates[job.plan].swarm;
-        let Some(mutation) = &job.mutation else { return job.draw(self.candidates) };
+        let mut needed = job.mutation.as_ref().map(|mutation| mutation.overrides(swarm.declared())).unwrap_or_default();
+        needed.extend(job.boot_seed.map(|seed| format!("config.boot_seed={seed}")));
+        if needed.is_empty() {
+            return job.draw(self.candidates);
+        }
 
-        let needed = mutation.overrides(swarm.declared());
-        let exceptions = job.except.iter().map(|check| format!("expect.except+={}", json!(check)));
+        let except = job.except.iter().filter(|_| job.mutation.is_some());
+        let exceptions = except.map(|check| format!("expect.except+={}", json!(check)));
         let all: Vec<String> = needed.iter().cloned().chain(exceptions).collect();
 
         // A scenario that names a check does not allow an exception for it.

@@ -186,13 +186,12 @@ pub fn confirming(parent: &Job, alarm: &Alarm) -> Job {
 
 /// Replaces all faults of a run that begin after the time of a failpoint, which is the first of the new ones.
 fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, length: Nanos) -> Job {
-    let Mutation { mut faults, boot_seed, .. } = parent.mutation.clone().unwrap_or_default();
+    let mut faults = parent.mutation.clone().unwrap_or_default().faults;
     faults.retain(|fault| start_of(fault) <= time);
 
     let inherited = faults.len();
     faults.extend(added);
-    let (steps, prefix) = (Vec::new(), Some(time));
-    let mutation = Mutation { faults, length, steps, prefix, inherited, reads_first: true, boot_seed };
+    let mutation = Mutation { faults, length, steps: Vec::new(), prefix: Some(time), inherited, reads_first: true };
     Job { mutation: Some(mutation), ..parent.clone() }
 }
 
@@ -216,8 +215,17 @@ mod tests {
             let [struck, leader] = [(); 2].map(|()| NodeId::new(draws.below(nodes.into()) as u32));
             let (timeout, is_durable) = (Nanos::from_secs(1), true);
             let (fixed_length, has_leaders, has_actions, start_up) = (None, true, false, None);
-            let cluster =
-                Cluster { short: 0, nodes, timeout, fixed_length, has_leaders, has_actions, is_durable, start_up };
+            let cluster = Cluster {
+                short: 0,
+                nodes,
+                timeout,
+                fixed_length,
+                has_leaders,
+                has_actions,
+                is_durable,
+                shares_boots: false,
+                start_up,
+            };
 
             let [lag, swap] = majority_with(struck, Some(leader), timeout..timeout * 2, &cluster, draws);
             let (lagging, rest) = (cut_off(&lag), cut_off(&swap));

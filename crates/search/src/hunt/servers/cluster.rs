@@ -33,6 +33,8 @@ pub struct Cluster {
     pub has_leaders: bool,
     pub has_actions: bool,
     pub is_durable: bool,
+    /// Whether the servers start before each run, and the user has not said how.
+    pub shares_boots: bool,
     /// The earliest time at which a client has got an answer in any run.
     pub start_up: Option<Nanos>,
 }
@@ -49,6 +51,7 @@ impl Cluster {
             has_leaders: harness.hides_leaders.is_none(),
             has_actions: !harness.abilities.planned_faults.is_empty(),
             is_durable: harness.abilities.is_durable,
+            shares_boots: harness.abilities.has_setup && !swarm.declared().file.config.contains_key("boot_seed"),
             start_up: None,
         }
     }

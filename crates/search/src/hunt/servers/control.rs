@@ -52,7 +52,7 @@ fn without_own_faults(branch: &Job) -> Option<Job> {
 
 /// Moves the faults of a branch to an earlier packet of its node, at which there is data to lose too.
 fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
-    let Mutation { faults, length, prefix, inherited, boot_seed, .. } = branch.mutation.as_ref()?;
+    let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
     let (own, time) = (faults.get(*inherited)?, (*prefix)?);
     let Kind::Failpoint(failpoint) = &own.kind else { return None };
 
@@ -71,7 +71,6 @@ fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
     let earlier = faults[..*inherited].iter().filter(|fault| start_of(fault) <= point.time).cloned();
 
     let faults = earlier.chain([strike.failpoint(lasts.max)]).chain(moved).collect();
-    let (length, boot_seed) = (length.saturating_sub(shift), *boot_seed);
-    let mutation = Mutation { faults, length, reads_first: true, boot_seed, ..Mutation::default() };
+    let mutation = Mutation { faults, length: length.saturating_sub(shift), reads_first: true, ..Mutation::default() };
     Some(Job { mutation: Some(mutation), ..branch.clone() })
 }

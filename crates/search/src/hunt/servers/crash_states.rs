@@ -103,12 +103,14 @@ pub fn try_some(
     is_durable: bool,
     draws: &mut Stream,
 ) -> Restarts {
-    let (mut restarts, mut spent) = (Restarts::default(), 0);
+    let (mut restarts, mut spent) = (Restarts::default(), 0_u64);
     let Some(disks) = disks else { return restarts };
     let mut candidates = candidates(calls, known, draws);
 
     for _ in 0..DRAWS_MAX {
-        let affordable = candidates.iter_mut().filter(|candidate| spent * 16 < work * candidate.share());
+        // At least half of the next restart must fit.
+        let needed = spent + spent / restarts.count.max(1) / 2;
+        let affordable = candidates.iter_mut().filter(|candidate| needed * 16 < work * candidate.share());
         let Some(candidate) = affordable.max_by_key(|it| it.weight / u64::from(1 + it.tried)) else { break };
         let choice = candidate.next_choice(is_durable, draws);
         candidate.tried += 1;

@@ -25,9 +25,6 @@ pub struct Mutation {
     /// Whether its last writes must wait for reads, because they may follow a failpoint at once.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub reads_first: bool,
-    /// The value of `config.boot_seed`, which it shares with other runs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub boot_seed: Option<u64>,
 }
 
 pub fn start_of(fault: &Fault) -> Nanos {
@@ -64,8 +61,6 @@ impl Mutation {
         if self.reads_first && !file.config.contains_key("reads_first") {
             overrides.push("config.reads_first=true".to_owned());
         }
-        let boot_seed = self.boot_seed.filter(|_| !file.config.contains_key("boot_seed"));
-        overrides.extend(boot_seed.map(|seed| format!("config.boot_seed={seed}")));
 
         let in_time = self.faults.iter().filter(|fault| start_of(fault) < length);
         overrides.extend(in_time.map(|fault| format!("faults+={}", json!(fault))));
