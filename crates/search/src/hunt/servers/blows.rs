@@ -23,7 +23,7 @@ pub struct Blow {
     pub spot: Spot,
     /// The `choice` of a power failure in its first try.
     pub disk: u32,
-    /// Whether the power fails soon after an error, before clients can overwrite what it has lost.
+    /// Whether the power fails as soon as a write has succeeded despite an error, before clients can overwrite it.
     pub is_prompt: bool,
 }
 

@@ -92,9 +92,14 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         // A write that begins during the outage would come before the final reads.
         Kill | Crash | CrashAll if reads_at_once => (MILLISECOND, None),
         Kill | Crash | CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
-        Error if target.blow.is_prompt && cluster.is_durable => {
-            let answered = in_millis(strike.point.sync_max + Nanos(few_writes.0 / FEW_WRITES / 2)) + MILLISECOND;
-            (Nanos::ZERO, Some(power_failure_after(strike, answered, cluster)))
+        Error
+            if let Some(answered) =
+                target.entry.points.answered.filter(|_| target.blow.is_prompt && cluster.is_durable) =>
+        {
+            (
+                Nanos::ZERO,
+                Some(power_failure_after(strike, in_millis(answered) - in_millis(time) + MILLISECOND, cluster)),
+            )
         }
         Error => (Nanos::ZERO, Some(after_error(strike, few_writes, cluster, draws))),
         // The other threads may have acknowledged what this one has not done, so it never gets to do it.

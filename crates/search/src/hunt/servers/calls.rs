@@ -12,6 +12,7 @@ use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::observe::requests::Outcome;
 use splitbrain_scenario::{Observations, Runnable};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// The number of later calls that still belong to what a place has begun.
 const REACH: usize = 64;
@@ -36,6 +37,8 @@ pub struct Calls<'a> {
     /// The arrivals of all operations in their order, with their names.
     operations: Vec<(Nanos, &'static str)>,
     pub first_answer: Option<Nanos>,
+    /// The times from the arrival of each successful write to its answer.
+    successes: Vec<Range<Nanos>>,
     /// What is at stake at each call.
     stakes: Vec<Stake>,
     /// The number of acknowledged writes.
@@ -67,13 +70,17 @@ impl<'a> Calls<'a> {
             .filter(|_| job.mutation.as_ref().is_some_and(|it| it.reads_first))
             .map_or(end, |request| request.end);
 
+        let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
+        let successes = requests.rows.iter().filter(|it| it.outcome == Outcome::Ok && Some(it.kind) != reading);
+        let successes = successes.map(|request| request.arrival..request.end).collect();
+
         // A sync may have to wait for another one.
         let sync_max = drawn.scenario().file.disk.sync.max * 2;
         let (all, landmarks) = (&places.calls[..], &places.landmarks[..]);
-        let mut calls = Calls { all, landmarks, operations, first_answer, stakes, writes: writes.len(), end, sync_max };
+        let mut calls =
+            Calls { all, landmarks, operations, first_answer, successes, stakes, writes: writes.len(), end, sync_max };
 
         // A write seldom shows its client what a read of the disk has returned.
-        let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
         for index in (0..all.len()).filter(|index| all[*index].place.call == CallKind::Read) {
             if Some(calls.circumstances(index)[0]) != reading {
                 calls.stakes[index] = calls.stakes[index].min(Stake::Data);
@@ -154,6 +161,7 @@ impl<'a> Calls<'a> {
             is_busy: indexes.iter().filter(|index| self.has_data(**index)).count() >= (self.writes / 2).max(BUSY_MIN),
             after: self.circumstances(first).join(" "),
             leader: self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node)),
+            answered: self.successes.iter().filter(|it| it.contains(&self.all[first].time)).map(|it| it.end).min(),
         }
     }
 

@@ -102,10 +102,11 @@ impl PlaceState {
     }
 
     /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
-    fn choose_entry(&mut self, cluster: &Cluster, draws: &mut Stream) -> &Entry {
+    fn choose_entry(&mut self, blow: Blow, cluster: &Cluster, draws: &mut Stream) -> &Entry {
         // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
-        let rank = |entry: &Entry| (entry.job.plan != cluster.short, tries(entry));
+        let loses_nothing = |entry: &Entry| blow.is_prompt && entry.points.answered.is_none();
+        let rank = |entry: &Entry| (entry.job.plan != cluster.short, loses_nothing(entry), tries(entry));
         let least = self.entries.iter().map(rank).min();
         let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(rank(entry)) == least).collect();
 
@@ -219,11 +220,8 @@ impl Corpus {
 
         let state = self.places.get_mut(&place)?;
         state.tries += 1;
-        Some(Target {
-            entry: state.choose_entry(cluster, draws),
-            blow: class.blows(cluster).nth(rank)?,
-            is_first_try: round == 0,
-        })
+        let blow = class.blows(cluster).nth(rank)?;
+        Some(Target { entry: state.choose_entry(blow, cluster, draws), blow, is_first_try: round == 0 })
     }
 
     /// Chooses an episode that has made a server do something rare to its files, such as installing a snapshot.

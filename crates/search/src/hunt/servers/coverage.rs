@@ -58,6 +58,9 @@ pub struct InjectionPoints {
     pub after: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leader: Option<NodeId>,
+    /// When the first of the writes that were open at the call has succeeded for its client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answered: Option<Nanos>,
 }
 
 /// A call, as a failpoint finds it again.
