@@ -83,7 +83,10 @@ fn each_fault_of_each_place_comes_once_and_shows_no_false_alarm() {
     let late = json_of(&project, "hunt s.json --seeds 0..120", 0);
     assert_eq!(late["places"]["pairs_tried"], late["places"]["pairs"], "{late}");
     // Only the last words after an error are left.
-    assert!(late["never_hit"].as_array().unwrap().iter().all(|place| place.to_string().contains(" log ")), "{late}");
+    assert!(
+        late["never_hit"].as_array().unwrap().iter().all(|place| place.to_string().contains("only after an error")),
+        "{late}"
+    );
 }
 
 #[test]
@@ -207,7 +210,9 @@ fn runs_with_one_boot_seed_share_their_start_and_nothing_else() {
 fn a_hunt_has_the_same_digests_with_a_saved_cluster_and_with_one_that_cannot_be_saved() {
     for (name, exec) in [("saved", "exec"), ("not saved", "")] {
         let project = slow_starter(name, exec);
-        project.expect("hunt s.json --seeds 0..6 --results stored", 0, "pass");
+        let report = project.expect("hunt s.json --seeds 0..6 --results stored", 0, "pass");
+        let explains = report.contains("the servers start cold: a snapshot cannot hold several processes");
+        assert_eq!(explains, exec.is_empty(), "{report}");
 
         let records = records(&project);
         assert!(records[1..].iter().all(|record| record["result"]["job"]["boot_seed"] == 0));

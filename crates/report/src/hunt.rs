@@ -63,6 +63,7 @@ pub fn text(
         lines.push("           then the time was over: --time gives it more".to_owned());
     }
     lines.extend(hunt.places.into_iter().flat_map(coverage));
+    lines.extend(hunt.cold_starts.iter().map(|sentence| format!("slow       {sentence}")));
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));

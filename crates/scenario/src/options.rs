@@ -77,6 +77,8 @@ pub struct Observations {
     pub obstacle: Option<Obstacle>,
     /// Whether a driver or the cluster has started from a snapshot.
     pub has_used_snapshot: bool,
+    /// Why no snapshot can replace a start, if this run is the first to learn that.
+    pub cold_starts: Vec<String>,
     /// What programs have read although it is not simulated.
     pub host_inputs: Vec<String>,
     /// The variables and files that they have taken from the host.

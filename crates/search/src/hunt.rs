@@ -125,6 +125,8 @@ pub struct Hunt<'r> {
     pub places: Option<PlaceCount>,
     /// The places at which no failpoint has struck, with the most promising first.
     pub never_hit: Vec<String>,
+    /// Sentences about the slow starts that no snapshot can replace.
+    pub cold_starts: Vec<String>,
     /// The indexes of the plans that mean nothing for the cluster.
     pub skipped_plans: Vec<usize>,
     /// The number of kinds of faults that a hunt for servers has not got to in its short runs.

@@ -25,7 +25,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static int ends[2], pair[2], orphan[2], counter, watch, listener, client, served, data, copy, locked;
+static int ends[2], pair[2], orphan[2], counter, watch, listener, client, served, data, copy, locked, rewritten;
 static char *mapped, *heap, *guarded;
 static __thread int own;
 
@@ -63,6 +63,9 @@ static void prepare_files(void) {
     copy = fcntl(data, F_DUPFD_CLOEXEC, 40);
     mapped = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, data, 0);
     mapped[5] = 'F';
+
+    rewritten = creat("log", 0600);
+    assert(write(rewritten, "old", 3) == 3 && !ftruncate(rewritten, 0) && write(rewritten, "new", 3) == 3);
 
     locked = open("/tmp/lock", O_RDWR | O_CREAT, 0600);
     struct flock range = {.l_type = F_WRLCK, .l_start = 3, .l_len = 4};
@@ -124,6 +127,7 @@ static void spoil(const char *how) {
 
 static void print_files(void) {
     struct stat status;
+    close(rewritten);
     assert(!close(creat("new", 0666)) && !close(creat("/tmp/new", 0666)) && !stat("/tmp/new", &status));
     printf("private=%ld ", status.st_ino);
 

@@ -24,6 +24,8 @@ pub struct Monitor {
     /// Whether snapshots may replace the starts of programs. Nothing but the real time may depend on this.
     pub uses_snapshots: bool,
     pub has_used_snapshot: Cell<bool>,
+    /// Sentences about the slow starts that no snapshot can replace.
+    pub cold_starts: RefCell<Vec<String>>,
     /// Whether the run is a stored one of an earlier release, whose machines it needs.
     pub is_former: bool,
     pub progress: Option<Progress>,
@@ -76,6 +78,10 @@ impl Monitor {
 
     pub fn report(&self, obstacle: Obstacle) {
         self.obstacle.borrow_mut().get_or_insert(obstacle);
+    }
+
+    pub fn note_cold_start(&self, who: &str, why: std::io::Error) {
+        self.cold_starts.borrow_mut().push(format!("{who} start cold: {why}"));
     }
 
     pub fn note_host_input(&self, name: String) {

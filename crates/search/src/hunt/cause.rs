@@ -37,7 +37,7 @@ impl Severity {
             },
             Kind::Kill(_) | Kind::Stop(_) => Severity::Kill,
             Kind::Crash(_) => Severity::PowerFailure,
-            Kind::DiskStall(_) => Severity::Delay,
+            Kind::DiskStall(_) | Kind::DiskSlow(_) => Severity::Delay,
             kind if kind.is_on_disks() => Severity::DiskError,
             _ => Severity::Delay,
         }
@@ -78,5 +78,18 @@ impl FailureKind {
     pub fn covers(&self, other: &FailureKind) -> bool {
         let causes = self.cause.as_ref().zip(other.cause.as_ref());
         self.reason == other.reason && causes.is_none_or(|(own, other)| own.explains(other))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_slow_disk_is_no_failing_one() {
+        let severity = |fault| Severity::of(&serde_json::from_value(fault).unwrap());
+        assert_eq!(severity(json!({ "disk-slow": { "at": "1s", "target": "n1", "sync": "40ms" } })), Severity::Delay);
+        assert_eq!(severity(json!({ "disk-full": { "at": "1s", "target": "n1" } })), Severity::DiskError);
     }
 }

@@ -40,7 +40,8 @@ use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_results::Record;
 use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::{Mutex, PoisonError};
 use steps::Step;
 
 pub(super) use coverage::Coverage;
@@ -98,6 +99,8 @@ pub(super) struct Servers<'a> {
     /// The runs that confirm alarms, and their numbers by the form of the alarm.
     confirmations: VecDeque<Job>,
     alarms: BTreeMap<String, u32>,
+    /// Chance decides which run learns one of these, so no result has them.
+    cold_starts: Mutex<BTreeSet<String>>,
     is_first_shard: bool,
     runs: usize,
     /// The first seed of the runs that now share a start.
@@ -125,6 +128,7 @@ impl<'a> Servers<'a> {
             turns: VecDeque::new(),
             confirmations: VecDeque::new(),
             alarms: BTreeMap::new(),
+            cold_starts: Mutex::default(),
             is_first_shard: shard == 0,
             runs: 0,
             boot_seed: 0,
@@ -295,6 +299,10 @@ impl Strategy for Servers<'_> {
 
         let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
         let mut finished = run(if is_wary { Repeat::Warily } else { Repeat::Never }, !is_wary);
+        self.cold_starts
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .extend(finished.observations.cold_starts.drain(..));
 
         // A new failure that cannot be repeated from a cold start accuses nobody.
         let is_new = |(reason, _)| hunt.found.iter().all(|found| found.reason != reason);
@@ -344,6 +352,7 @@ impl Strategy for Servers<'_> {
 
     fn conclude(&self, hunt: &mut Hunt<'static>) {
         hunt.never_hit = self.corpus.never_hit();
+        hunt.cold_starts = self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).iter().cloned().collect();
     }
 }
 

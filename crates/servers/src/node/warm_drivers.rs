@@ -87,11 +87,12 @@ impl Server {
 
         let earlier = known().get(&key).cloned();
         let uses_snapshots = self.monitor.uses_snapshots && !cx.config().trace_calls;
+        let explain = |why| self.monitor.note_cold_start("the drivers", why);
         let (desk, mut supervisor) = match earlier {
             Some(Known::HasNoWarmUp) => return Ok(None),
             Some(Known::Saved { snapshot, initial_changes }) if uses_snapshots => {
-                let Ok(supervisor) = Supervisor::restore(&snapshot, own_network(start, cx), self.monitor.clone())
-                else {
+                let restored = Supervisor::restore(&snapshot, own_network(start, cx), self.monitor.clone());
+                let Ok(supervisor) = restored.map_err(explain) else {
                     known().insert(key, Known::HasNoSnapshot);
                     return self.warm_driver(cx);
                 };
@@ -104,7 +105,8 @@ impl Server {
                     return Ok(None);
                 };
                 if uses_snapshots && earlier.is_none() && memory_in_use() < MEMORY_MAX {
-                    let snapshot = supervisor.save().ok().filter(|it| memory_in_use() + it.size() <= MEMORY_MAX);
+                    let snapshot =
+                        supervisor.save().map_err(explain).ok().filter(|it| memory_in_use() + it.size() <= MEMORY_MAX);
                     let saved = |it| Known::Saved { snapshot: Arc::new(it), initial_changes: desk.initial_changes };
                     known().insert(key, snapshot.map_or(Known::HasNoSnapshot, saved));
                 }

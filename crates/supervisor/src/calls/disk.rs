@@ -3,7 +3,7 @@
 use super::acts::name_in_folder;
 use super::call::{Action, After, Call, DONE, Handled, RUN};
 use super::io::{TRANSFER_MAX, collect};
-use crate::descriptor::{Descriptor, OpenFile};
+use crate::descriptor::{Descriptor, Descriptors, OpenFile};
 use crate::instructions;
 use crate::journal::{Journal, Known, data_within};
 use crate::machine::{Identity, Machine};
@@ -23,6 +23,7 @@ use splitbrain_kernel::files::{Extent, PAGE, Request, Synced};
 use std::fs::File;
 use std::io;
 use std::ops::Range;
+use std::os::fd::RawFd;
 use std::rc::{Rc, Weak};
 
 const PUNCH_HOLE: i32 = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
@@ -51,25 +52,38 @@ pub struct SavedFiles {
     syncs: u64,
     read_only_path: Option<String>,
     seen: Vec<Identity>,
+    /// A descriptor of each.
+    rewritten: Vec<RawFd>,
 }
 
 impl SavedFiles {
     /// `moved` gives the identity that a file has on the new machine.
-    pub fn restore(&self, moved: impl Fn(Identity) -> Identity) -> Files {
-        let seen = self.seen.iter().copied().map(moved).collect();
-        Files { syncs: self.syncs, read_only_path: self.read_only_path.clone(), seen, ..Files::default() }
+    pub fn restore(&self, descriptors: &Descriptors, moved: impl Fn(Identity) -> Identity) -> Files {
+        let rewritten = |number: &RawFd| match descriptors.known(*number).as_deref() {
+            Some(Descriptor::Private(open)) => (open.identity, Rc::downgrade(&open.life)),
+            _ => unreachable!("the same descriptors are known"),
+        };
+        Files {
+            syncs: self.syncs,
+            read_only_path: self.read_only_path.clone(),
+            seen: self.seen.iter().copied().map(moved).collect(),
+            rewritten: self.rewritten.iter().map(rewritten).collect(),
+            ..Files::default()
+        }
     }
 }
 
 impl Files {
-    /// Returns `None` while closing a file would begin a write-back.
-    pub fn save(&self) -> Option<SavedFiles> {
+    /// Returns `None` if a rewritten file is open without any of these descriptors.
+    pub fn save(&self, descriptors: &Descriptors) -> Option<SavedFiles> {
         let Files { syncs, has_space: _, needs_space: _, read_only_path, damaged: _, seen, rewritten } = self;
-        rewritten.is_empty().then(|| SavedFiles {
-            syncs: *syncs,
-            read_only_path: read_only_path.clone(),
-            seen: seen.clone(),
-        })
+        let number_of = |(_, life): &(Identity, Weak<()>)| {
+            let is_it =
+                |it: &Descriptor| matches!(it, Descriptor::Private(open) if Rc::as_ptr(&open.life) == life.as_ptr());
+            descriptors.numbered().find(|(_, descriptor)| is_it(descriptor)).map(|(number, _)| number)
+        };
+        let rewritten = rewritten.iter().map(number_of).collect::<Option<_>>()?;
+        Some(SavedFiles { syncs: *syncs, read_only_path: read_only_path.clone(), seen: seen.clone(), rewritten })
     }
 
     /// Returns the number that replaces the real inode of such a file, which differs between runs.

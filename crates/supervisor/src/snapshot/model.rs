@@ -123,7 +123,7 @@ impl Model {
             has_called_out: sockets.has_called_out,
             hints: *hints,
             time: clock.now(),
-            files: files.save().ok_or_else(|| unsupported("an open file that has been truncated"))?,
+            files: files.save(descriptors).ok_or_else(|| unsupported("a closed descriptor that is still in use"))?,
             stdin: stdin.clone(),
             outbox: outbox.clone(),
         })
@@ -161,8 +161,9 @@ impl Model {
             saved.rebuild(thread, &process.descriptors);
         }
 
+        program.files = self.files.restore(&process.descriptors, moved);
         program.clock.advance_to(self.time);
-        (program.hints, program.files, program.outbox) = (self.hints, self.files.restore(moved), self.outbox.clone());
+        (program.hints, program.outbox) = (self.hints, self.outbox.clone());
     }
 }
 

@@ -53,7 +53,9 @@ fn a_rebuilt_program_does_what_one_does_that_was_never_saved() {
     let (saved, network) = waiting("");
     let snapshot = saved.save().unwrap();
     let expected = rest(waiting("").0, 2);
-    for part in ["waiter=703,41,x", "read=bcdeF mapped=abcdeFG", "locks=-1,3,4 edges=0", "count=1 got=onetcp!"] {
+    for part in
+        ["waiter=703,41,x", "read=bcdeF mapped=abcdeFG", "locks=-1,3,4 edges=0", "count=1 got=onetcp!", "Release("]
+    {
         assert!(expected.contains(part), "{part}: {expected}");
     }
 

@@ -113,8 +113,9 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         other => unreachable!("the hunt never chooses `{}`", other.word()),
     };
     let mut faults: Vec<Fault> = [strike.failpoint(length)].into_iter().chain(restart).collect();
-    // A bad sector fails every read, whichever operation needs it.
+    // A bad sector fails every read, whichever operation needs it. The last read of a series only finds the end.
     if strike.action == Error && strike.point.call == CallKind::Read && target.is_first_try {
+        faults[0] = Strike { point: &InjectionPoint { skip: 0, ..strike.point.clone() }, ..strike }.failpoint(length);
         faults[0].timing.every = Some(in_millis(Nanos(few_writes.0 / READ_ERRORS)).max(MILLISECOND).into());
     }
     let back = faults[1..].iter().map(end_of).fold(start + length, Nanos::max);

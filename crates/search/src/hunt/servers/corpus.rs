@@ -153,9 +153,14 @@ impl Corpus {
         let mut missed = Vec::from_iter(self.places.iter().filter(|(place, _)| !self.injected.contains(place)));
         missed.sort_by_key(|(_, state)| {
             let changes_disk = state.entries.front().is_some_and(|it| Class::of(it.points.own.call).changes_disk());
-            (!changes_disk, state.stake == Stake::Nothing, state.summary.runs)
+            (state.entries.is_empty(), !changes_disk, state.stake == Stake::Nothing, state.summary.runs)
         });
-        missed.into_iter().map(|(place, state)| format!("{place} {}", state.about).trim_end().to_owned()).collect()
+        let line = |(place, state): (&PlaceId, &PlaceState)| {
+            let remark =
+                if state.entries.is_empty() { "; reached only after an error, a failure or the faults" } else { "" };
+            format!("{place} {}{remark}", state.about).trim_end().to_owned()
+        };
+        missed.into_iter().map(line).collect()
     }
 
     pub fn acquaintances(&self) -> BTreeMap<PlaceId, Acquaintance> {

@@ -72,9 +72,9 @@ pub fn ready_bench<'a>(
     let key = (monitor.uses_snapshots && !configs[0].trace_calls).then(|| key_of(configs, monitor));
     let known = key.and_then(look_up);
     let mut bench = new_bench()?;
-    let is_restored = known.as_ref().and_then(Option::as_ref).is_some_and(|it| it.restore(&mut bench, monitor).is_ok());
-
-    if !is_restored {
+    let explain = |why| monitor.note_cold_start("the servers", why);
+    let saved = known.as_ref().and_then(Option::as_ref);
+    if saved.is_none_or(|saved| saved.restore(&mut bench, monitor).map_err(explain).is_err()) {
         let work = monitor.work.get();
         bench = new_bench()?;
         start(&mut bench, prepared, &configs[0])?;
@@ -84,7 +84,11 @@ pub fn ready_bench<'a>(
 
         // What has failed once would fail again.
         let work = monitor.work.get() - work;
-        let cluster = || (known.is_none() && work >= TURNS_MIN).then(|| SavedCluster::of(&bench, work).ok()).flatten();
+        let cluster = || {
+            (known.is_none() && work >= TURNS_MIN)
+                .then(|| SavedCluster::of(&bench, work).map_err(explain).ok())
+                .flatten()
+        };
         key.into_iter().for_each(|key| remember(Known { key, cluster: cluster().map(Arc::new) }));
     }
 
@@ -122,10 +126,8 @@ fn look_up(key: u128) -> Option<Option<Arc<SavedCluster>>> {
     Some(all[0].cluster.clone())
 }
 
-fn remember(mut new: Known) {
+fn remember(new: Known) {
     let size = |known: &Known| known.cluster.as_ref().map_or(0, |cluster| cluster.size());
-    new.cluster.take_if(|cluster| cluster.size() > MEMORY_MAX);
-
     let mut all = known();
     all.retain(|known| known.key != new.key);
     all.push_front(new);
@@ -138,13 +140,18 @@ impl SavedCluster {
     fn of(bench: &Bench, work: u64) -> io::Result<SavedCluster> {
         let seats = bench.seats.iter().zip(bench.nodes()).map(|(seat, node)| Ok(seat.with(bench.server(node).save()?)));
         let shared = bench.shared.borrow();
-        Ok(SavedCluster {
+        let cluster = SavedCluster {
             seats: seats.collect::<io::Result<_>>()?,
             now: bench.now,
             work,
             is_setup_complete: shared.is_setup_complete,
             has_begun_on_signal: shared.has_begun_on_signal,
-        })
+        };
+        if cluster.size() > MEMORY_MAX {
+            Err(io::Error::other("their snapshot would take more than 1 GiB"))
+        } else {
+            Ok(cluster)
+        }
     }
 
     fn size(&self) -> usize {
