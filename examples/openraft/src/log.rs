@@ -55,7 +55,8 @@ impl Log {
         let (mut text, mut state) = (String::new(), State::default());
         file.read_to_string(&mut text)?;
 
-        // A power failure can tear the last line. After a killed process, the last lines may not be durable yet.
+        // A power failure can tear the last write, and leave zeros in it. After a kill, it may not be durable yet.
+        text.truncate(text.find('\0').unwrap_or(text.len()));
         text.truncate(text.rfind('\n').map_or(0, |end| end + 1));
         file.set_len(text.len() as u64)?;
         file.sync_all()?;
