@@ -181,9 +181,8 @@ fn a_driver_with_a_timeout_of_its_own_stays_alive() {
 fn slow_starter(name: &str, exec: &str) -> Project {
     let config = json!({ "cluster_setup": "true", "driver": "python3 -S ./chatty.py" });
     let project = ledger(name, "", json!({ "config": config, "workload": { "clients": 2, "think": "100ms" } }));
-    let script = format!(
-        "for n in $(seq 1000); do : </dev/null; done; od -An -N4 -tx4 /dev/urandom | sed 's/^/drew/'\n{exec} \"$(dirname \"$0\")/ledger\"; exit"
-    );
+    let start = "for n in $(seq 1000); do : </dev/null; done; od -An -N4 -tx4 /dev/urandom | sed 's/^/drew/'";
+    let script = format!(r#"{start}; {exec} "$(dirname "$0")/ledger"; exit"#);
 
     let mut scenario: Value = serde_json::from_slice(&std::fs::read(project.0.join("s.json")).unwrap()).unwrap();
     scenario["config"]["command"] = json!("./start");

@@ -219,7 +219,13 @@ fn output_has_one_way_out() {
         // These files belong to a simulated machine, or to the emptied folder of an inspection.
         (
             "File::create",
-            &["crates/supervisor/src/journal/restore.rs", "crates/supervisor/src/core_file.rs", NAMESPACE, UNPACK],
+            &[
+                "crates/supervisor/src/journal/restore.rs",
+                "crates/supervisor/src/snapshot/trees.rs",
+                "crates/supervisor/src/core_file.rs",
+                NAMESPACE,
+                UNPACK,
+            ],
         ),
         // Results that resume are appended to their files.
         (

@@ -1,6 +1,6 @@
 //! The interface of a running program, and the loop that gives its threads their turns.
 
-mod warm_up;
+mod starts;
 
 use crate::calls::{self, Action, After};
 use crate::failpoints::Exposure;

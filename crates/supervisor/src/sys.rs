@@ -31,8 +31,8 @@ fn plain(number: c_long, [a, b, c]: [usize; 3]) -> nix::Result<c_long> {
     unsafe { call(number, [a, b, c, 0, 0]) }
 }
 
-/// Makes three descriptors the standard streams and `fourth` descriptor 3, and closes all others. Only for a process from
-/// [`Stack::spawn`], which never drops their owners.
+/// Makes three descriptors the standard streams and `fourth` descriptor 3, and closes all others. Only for a process
+/// from [`Stack::spawn`], which never drops their owners.
 pub fn keep_only(streams: [BorrowedFd; 3], fourth: BorrowedFd) -> nix::Result<OwnedFd> {
     for (to, from) in streams.into_iter().chain([fourth]).enumerate() {
         plain(libc::SYS_dup2, [from.as_raw_fd() as usize, to, 0])?;

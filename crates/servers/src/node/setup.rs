@@ -1,8 +1,8 @@
 //! Prepares the cluster before the time of a run begins.
 //!
 //! The machines work on a `bench`, which has no faults. `folders` runs `config.setup` there, once for all seeds. Each
-//! run then lets `boot` start its servers from these folders, and runs `config.cluster_setup`. Only then do the engine's
-//! nodes take over the running machines, so nothing in the engine knows of a set-up.
+//! run then lets `boot` start its servers from these folders, and runs `config.cluster_setup`. Only then do the
+//! engine's nodes take over the running machines, so nothing in the engine knows of a set-up.
 
 mod alone;
 mod bench;

@@ -1,9 +1,12 @@
 //! The bytes of a snapshot. In the memory of this process, they would slow down each new machine.
 
+use super::require;
 use rustix::fs::{MemfdFlags, memfd_create};
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::unix::fs::FileExt;
+
+const SIZE_MAX: usize = 1 << 30;
 
 pub struct Store {
     file: File,
@@ -28,6 +31,7 @@ impl Store {
     }
 
     pub fn put(&mut self, place: u64, bytes: &[u8]) -> io::Result<Piece> {
+        require(self.size + bytes.len() <= SIZE_MAX, "more than 1 GiB")?;
         self.file.write_all(bytes)?;
         self.size += bytes.len();
         Ok(Piece { place, offset: self.size - bytes.len(), length: bytes.len() })

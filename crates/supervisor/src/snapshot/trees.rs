@@ -14,6 +14,8 @@ use std::path::{Path, PathBuf};
 
 /// The names of files that have no place yet begin with this.
 const STAGED: &str = ".staged-";
+/// The number of bytes that are read at once.
+const PIECE_MAX: usize = 1 << 20;
 
 pub struct Tree {
     root: &'static str,
@@ -75,9 +77,11 @@ impl Content {
             S_IFREG => {
                 let (file, mut pieces) = (File::open(path)?, Vec::new());
                 for data in data_within(&file, 0..entry.size) {
-                    let mut bytes = vec![0; (data.end - data.start) as usize];
-                    file.read_exact_at(&mut bytes, data.start)?;
-                    pieces.push(store.put(data.start, &bytes)?);
+                    for offset in data.clone().step_by(PIECE_MAX) {
+                        let mut bytes = vec![0; PIECE_MAX.min((data.end - offset) as usize)];
+                        file.read_exact_at(&mut bytes, offset)?;
+                        pieces.push(store.put(offset, &bytes)?);
+                    }
                 }
                 Content::File { size: entry.size, pieces }
             }

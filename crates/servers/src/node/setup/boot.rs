@@ -67,29 +67,24 @@ pub fn ready_bench<'a>(
 
     let stream = |node: NodeId| Stream::new(seed, Purpose::Choices, node.index() as u64).part(1);
     let own = Vec::from_iter(NodeId::all(configs.len() as u32).map(stream));
-    let new_bench = || Bench::new(configs, &own, prepared, shared.clone(), monitor);
-
     let key = (monitor.uses_snapshots && !configs[0].trace_calls).then(|| key_of(configs, monitor));
     let known = key.and_then(look_up);
-    let mut bench = new_bench()?;
     let explain = |why| monitor.note_cold_start("the servers", why);
-    let saved = known.as_ref().and_then(Option::as_ref);
-    if saved.is_none_or(|saved| saved.restore(&mut bench, monitor).map_err(explain).is_err()) {
-        let work = monitor.work.get();
-        bench = new_bench()?;
-        start(&mut bench, prepared, &configs[0])?;
-        let rests = |server: &Server| server.service.iter().all(|service| service.program.supervisor.is_at_rest());
-        let all_rest = |bench: &Bench| bench.nodes().into_iter().all(|node| rests(bench.server(node)));
-        bench.run_until(Nanos(configs[0].timeout.0 / REST_ONE_IN), all_rest)?;
 
-        // What has failed once would fail again.
-        let work = monitor.work.get() - work;
-        let cluster = || {
-            (known.is_none() && work >= TURNS_MIN)
-                .then(|| SavedCluster::of(&bench, work).map_err(explain).ok())
-                .flatten()
-        };
-        key.into_iter().for_each(|key| remember(Known { key, cluster: cluster().map(Arc::new) }));
+    let mut bench = Bench::new(configs, &own, prepared, shared.clone(), monitor)?;
+    let restored = known.as_ref().and_then(Option::as_ref).map(|saved| saved.restore(&mut bench, monitor));
+    if restored.is_none_or(|result| result.map_err(explain).is_err()) {
+        let before = monitor.work.get();
+        bench = Bench::new(configs, &own, prepared, shared.clone(), monitor)?;
+        start(&mut bench, prepared, &configs[0])?;
+        come_to_rest(&mut bench, &configs[0])?;
+
+        if let Some(key) = key {
+            // What has failed once would fail again.
+            let work = monitor.work.get() - before;
+            let saved = (known.is_none() && work >= TURNS_MIN).then(|| SavedCluster::of(&bench, work));
+            remember(Known { key, cluster: saved.and_then(|result| result.map_err(explain).ok()).map(Arc::new) });
+        }
     }
 
     for (node, random) in bench.nodes().into_iter().zip(streams) {
@@ -107,6 +102,12 @@ fn start(bench: &mut Bench, prepared: &Prepared, config: &Config) -> Result<(), 
         bench.nodes().into_iter().try_for_each(|node| bench.step(node, Server::notice_readiness))?;
     }
     bench.start_servers(&bench.nodes())
+}
+
+fn come_to_rest(bench: &mut Bench, config: &Config) -> Result<(), String> {
+    let rests = |server: &Server| server.service.iter().all(|service| service.program.supervisor.is_at_rest());
+    let all_rest = |bench: &Bench| bench.nodes().into_iter().all(|node| rests(bench.server(node)));
+    bench.run_until(Nanos(config.timeout.0 / REST_ONE_IN), all_rest).map(drop)
 }
 
 fn key_of(configs: &[Config], monitor: &Monitor) -> u128 {

@@ -92,6 +92,9 @@ impl Supervisor {
         let mut supervisor = started.map_err(io::Error::other)?;
         let Supervisor { program, tracer, exposure, .. } = &mut supervisor;
         tracer.resume(program, exposure, 0, After::Nothing)?;
+        if program.outbox.end.is_some() {
+            return Err(io::Error::other("the new process has ended"));
+        }
         snapshot.rebuild(program)?;
         Ok(supervisor)
     }
