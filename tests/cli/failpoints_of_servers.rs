@@ -178,7 +178,7 @@ fn a_correct_server_passes_alike_with_any_threads_and_from_stored_results() {
     }
     project.expect("hunt s.json --time 1ms", 0, "then the time was over");
 
-    project.expect("hunt s.json --seeds 0..1", 0, "8 kinds of faults got no short run");
+    project.expect("hunt s.json --seeds 0..1", 0, "10 kinds of faults got no short run");
     assert!(!report.contains("no short run"), "{report}");
 }
 

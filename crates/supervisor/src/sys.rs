@@ -88,6 +88,11 @@ pub struct Strings {
     _owned: Vec<CString>,
 }
 
+// SAFETY: the pointers lead into the owned strings, which never change.
+unsafe impl Send for Strings {}
+// SAFETY: the same.
+unsafe impl Sync for Strings {}
+
 impl Strings {
     pub fn new(owned: Vec<CString>) -> Self {
         Strings { pointers: owned.iter().map(|text| text.as_ptr()).chain([null()]).collect(), _owned: owned }

@@ -86,7 +86,8 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     // Healthy peers would repair the damage, and clients would soon overwrite it.
     let strikes_one = matches!(strike.action, Kill | Crash | Error);
     let needs_majority = strikes_one && cluster.nodes >= 3 && pick(&[true, true, false], draws);
-    let reads_at_once = !needs_majority && (target.is_first_try || pick(&[true, false], draws));
+    let reads_at_once =
+        !needs_majority && (target.is_first_try || target.blow.is_prompt || pick(&[true, false], draws));
 
     let (length, restart) = match strike.action {
         // A write that begins during the outage would come before the final reads.

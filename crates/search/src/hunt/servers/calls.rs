@@ -31,14 +31,19 @@ pub enum Stake {
     DataInFile,
 }
 
+struct Write {
+    /// From its arrival to its end.
+    open: Range<Nanos>,
+    has_succeeded: bool,
+}
+
 pub struct Calls<'a> {
     pub all: &'a [ObservedCall],
     landmarks: &'a [Landmark],
     /// The arrivals of all operations in their order, with their names.
     operations: Vec<(Nanos, &'static str)>,
     pub first_answer: Option<Nanos>,
-    /// The times from the arrival of each successful write to its answer.
-    successes: Vec<Range<Nanos>>,
+    all_writes: Vec<Write>,
     /// What is at stake at each call.
     stakes: Vec<Stake>,
     /// The number of acknowledged writes.
@@ -71,14 +76,15 @@ impl<'a> Calls<'a> {
             .map_or(end, |request| request.end);
 
         let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
-        let successes = requests.rows.iter().filter(|it| it.outcome == Outcome::Ok && Some(it.kind) != reading);
-        let successes = successes.map(|request| request.arrival..request.end).collect();
+        let all_writes = requests.rows.iter().filter(|request| Some(request.kind) != reading);
+        let all_writes =
+            all_writes.map(|it| Write { open: it.arrival..it.end, has_succeeded: it.outcome == Outcome::Ok }).collect();
 
         // A sync may have to wait for another one.
         let sync_max = drawn.scenario().file.disk.sync.max * 2;
         let (all, landmarks) = (&places.calls[..], &places.landmarks[..]);
         let mut calls =
-            Calls { all, landmarks, operations, first_answer, successes, stakes, writes: writes.len(), end, sync_max };
+            Calls { all, landmarks, operations, first_answer, all_writes, stakes, writes: writes.len(), end, sync_max };
 
         // A write seldom shows its client what a read of the disk has returned.
         for index in (0..all.len()).filter(|index| all[*index].place.call == CallKind::Read) {
@@ -153,6 +159,9 @@ impl<'a> Calls<'a> {
     pub fn points_among(&self, indexes: &[usize], draws: &mut Stream) -> InjectionPoints {
         let first = self.choose(indexes, draws);
         let following: Vec<usize> = self.following(first).collect();
+        let open =
+            self.all_writes.iter().filter(|write| write.has_succeeded && write.open.contains(&self.all[first].time));
+        let answered = open.map(|write| &write.open).min_by_key(|open| open.end);
         InjectionPoints {
             own: self.point(first),
             sync: self.next_sync(first).map(|index| self.point(index)),
@@ -161,8 +170,16 @@ impl<'a> Calls<'a> {
             is_busy: indexes.iter().filter(|index| self.has_data(**index)).count() >= (self.writes / 2).max(BUSY_MIN),
             after: self.circumstances(first).join(" "),
             leader: self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node)),
-            answered: self.successes.iter().filter(|it| it.contains(&self.all[first].time)).map(|it| it.end).min(),
+            answered: answered.map(|write| write.end),
+            is_sole_write: answered.is_some_and(|write| self.is_sole(write)),
         }
+    }
+
+    /// A server may still work on the write before this one, if its client has given up.
+    fn is_sole(&self, write: &Range<Nanos>) -> bool {
+        let overlapping = self.all_writes.iter().filter(|it| it.open.start <= write.end && write.start <= it.open.end);
+        let previous = self.all_writes.iter().filter(|it| it.open.start < write.start).max_by_key(|it| it.open.start);
+        overlapping.count() == 1 && previous.is_none_or(|previous| previous.has_succeeded)
     }
 
     pub fn point(&self, index: usize) -> InjectionPoint {

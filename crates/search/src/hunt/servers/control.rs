@@ -3,14 +3,14 @@
 use super::blows::KEEPS_NOTHING;
 use super::branch::Strike;
 use super::calls::Calls;
-use super::in_millis;
 use super::mutation::{Mutation, start_of};
+use super::{MILLISECOND, in_millis};
 use crate::hunt::cause::{Cause, Severity};
 use crate::hunt::job::Job;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::failpoints::{FailpointAction, Observed, Side};
 use splitbrain_core::node::places::CallKind;
-use splitbrain_engine::faults::declared::{Fault, Kind, Length};
+use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind, Length};
 use splitbrain_engine::observe::summary::Summary;
 
 /// The control strikes at least this long before the branch, so that the work at its place has not begun.
@@ -23,18 +23,24 @@ pub fn cause_of(
     (calls, observed): (&Calls, &Observed),
     passes: impl Fn(&Job) -> bool,
 ) -> Cause {
-    let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
-    let fault = effective.map(|(fault, _)| Severity::of(fault)).max().unwrap_or(Severity::Delay);
-
     let own = job.prefix().and_then(|prefix| observed.strikes.last().filter(|strike| strike.call.time >= prefix));
-    // No other call can fail in the same way.
+    let is_error = own.is_some_and(|strike| strike.action == FailpointAction::Error);
     let needs_place = own.is_some_and(|strike| {
+        if is_error {
+            // No other call can fail in the same way, but the faults after an error may be enough.
+            let controls = [without_own_faults(job, 1), power_failure_instead(job, calls)];
+            return controls.iter().flatten().all(&passes);
+        }
+
         // A power failure that spares some changes can pass by luck.
         let losses: &[bool] = if strike.action.is_power_failure() { &[true, false] } else { &[false] };
         let has_passed = |loses_all: &bool| control(job, calls, *loses_all).is_some_and(|control| passes(&control));
-        let is_needed = || without_own_faults(job).is_none_or(|control| passes(&control));
-        is_needed() && (strike.action == FailpointAction::Error || losses.iter().all(has_passed))
+        without_own_faults(job, usize::MAX).is_none_or(|control| passes(&control)) && losses.iter().all(has_passed)
     });
+
+    let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
+    let counts = |fault: &Severity| needs_place || !is_error || *fault != Severity::DiskError;
+    let fault = effective.map(|(fault, _)| Severity::of(fault)).filter(counts).max().unwrap_or(Severity::Delay);
     let site = own.filter(|_| needs_place).map(|strike| {
         let place = &strike.call.place;
         place.function.clone().unwrap_or_else(|| place.subject.clone())
@@ -42,12 +48,25 @@ pub fn cause_of(
     Cause { fault, site }
 }
 
-/// A branch may only reveal what an inherited fault has done, because it reads before the next write.
-fn without_own_faults(branch: &Job) -> Option<Job> {
+/// Removes the first `count` of them. A branch may only reveal what an inherited fault has done, because it reads
+/// before the next write.
+fn without_own_faults(branch: &Job, count: usize) -> Option<Job> {
     let mut control = branch.clone();
     let mutation = control.mutation.as_mut()?;
-    mutation.faults.truncate(mutation.inherited);
+    mutation.faults.drain(mutation.inherited..mutation.inherited.saturating_add(count).min(mutation.faults.len()));
     Some(control)
+}
+
+/// If the power fails after an error, it does so at an earlier packet instead.
+fn power_failure_instead(branch: &Job, calls: &Calls) -> Option<Job> {
+    let mut changed = branch.clone();
+    let Mutation { faults, inherited, prefix, length, .. } = changed.mutation.as_mut()?;
+    faults.get(*inherited + 1..)?.iter().find(|fault| Severity::of(fault) == Severity::PowerFailure)?;
+
+    let crash = Failpoint::new(FailpointAction::Crash).on(faults[*inherited].target.clone()?).lasting(MILLISECOND);
+    faults.splice(*inherited.., [crash]);
+    *length = in_millis((*prefix)?) + MILLISECOND * 3;
+    control(&changed, calls, true)
 }
 
 /// Moves the faults of a branch to an earlier packet of its node, at which there is data to lose too.

@@ -105,8 +105,9 @@ impl PlaceState {
     fn choose_entry(&mut self, blow: Blow, cluster: &Cluster, draws: &mut Stream) -> &Entry {
         // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
-        let loses_nothing = |entry: &Entry| blow.is_prompt && entry.points.answered.is_none();
-        let rank = |entry: &Entry| (entry.job.plan != cluster.short, loses_nothing(entry), tries(entry));
+        let hides_loss =
+            |Entry { points, .. }: &Entry| blow.is_prompt.then_some([points.answered.is_none(), !points.is_sole_write]);
+        let rank = |entry: &Entry| (entry.job.plan != cluster.short, hides_loss(entry), tries(entry));
         let least = self.entries.iter().map(rank).min();
         let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(rank(entry)) == least).collect();
 

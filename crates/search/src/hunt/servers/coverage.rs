@@ -61,6 +61,9 @@ pub struct InjectionPoints {
     /// When the first of the writes that were open at the call has succeeded for its client.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered: Option<Nanos>,
+    /// Whether no other write was open at any moment of that one. Otherwise its loss may look like another order.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_sole_write: bool,
 }
 
 /// A call, as a failpoint finds it again.
