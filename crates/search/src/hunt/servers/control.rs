@@ -63,7 +63,7 @@ fn power_failure_instead(branch: &Job, calls: &Calls) -> Option<Job> {
     let Mutation { faults, inherited, prefix, length, .. } = changed.mutation.as_mut()?;
     faults.get(*inherited + 1..)?.iter().find(|fault| Severity::of(fault) == Severity::PowerFailure)?;
 
-    let crash = Failpoint::new(FailpointAction::Crash).on(faults[*inherited].target.clone()?).lasting(MILLISECOND);
+    let crash = Failpoint::new(FailpointAction::Crash).on(faults[*inherited].target?).lasting(MILLISECOND);
     faults.splice(*inherited.., [crash]);
     *length = in_millis((*prefix)?) + MILLISECOND * 3;
     control(&changed, calls, true)
