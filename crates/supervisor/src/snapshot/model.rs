@@ -1,4 +1,4 @@
-//! What the supervisor knows about a program, with numbers in place of all that belongs to the real process.
+//! The supervisor's own state of a program in a snapshot. It refers to open files by their descriptor numbers.
 
 use super::{require, unsupported};
 use crate::calls::SavedFiles;
