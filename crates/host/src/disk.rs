@@ -6,11 +6,10 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::external::{LogKind, LogLine};
-use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, Stable, Stream};
+use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, Stable, Stream};
 use splitbrain_kernel::files::{
     Change, Extent, Files, Inode, JournalKind, ROOT, Remains, Request, Synced, Tree, losses,
 };
-use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -54,7 +53,7 @@ pub struct Disk {
     /// The number of syncs that programs have asked for.
     pub syncs: u64,
     /// The true time of the last sync of each file.
-    last_syncs: BTreeMap<Inode, Nanos>,
+    last_syncs: SortedMap<Inode, Nanos>,
     /// The writes in which a `disk-corrupt` fault has flipped a bit.
     pub damaged: Vec<String>,
     /// The paths of their files, and of those that the fault `damage` has changed.
@@ -71,7 +70,7 @@ impl Hash for Image {
 }
 
 impl Image {
-    pub fn of(contents: &BTreeMap<String, Vec<u8>>) -> Image {
+    pub fn of(contents: &SortedMap<String, Vec<u8>>) -> Image {
         let mut tree = Tree::default();
         for (path, bytes) in contents {
             let (mut inode, depth) = (ROOT, path.split('/').count());

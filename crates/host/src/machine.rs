@@ -4,7 +4,7 @@ use crate::assertions::ASSERTIONS_VARIABLE;
 use crate::config::{CpuChoice, HostConfig};
 use splitbrain_core::node::host::{Access, HostRecord, Inheritance, shapes_runs};
 use splitbrain_core::node::monitor::Monitor;
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_supervisor::{
     Command, Cpu, Limits, Machine, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
 };
@@ -16,7 +16,7 @@ use std::net::Ipv4Addr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-pub type Environment = BTreeMap<OsString, OsString>;
+pub type Environment = SortedMap<OsString, OsString>;
 
 /// The default. Programs rely on having several: with one, a task that sleeps with its thread stops all of tokio.
 const PROCESSORS: u32 = 4;

@@ -2,13 +2,12 @@
 
 use crate::inspection::Tap;
 use crate::log::{Lines, Log};
-use splitbrain_core::node::Nanos;
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::monitor::Monitor;
+use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_kernel::files::Request;
 use splitbrain_supervisor::{Channel, Crash, Exit, GuestId, Output, SharedNetwork, Snapshot, Status, Supervisor};
-use std::collections::BTreeMap;
 use std::io;
 use std::rc::Rc;
 
@@ -25,7 +24,7 @@ pub struct Process {
     pub tap: Option<Tap>,
     /// The unfinished line of each channel.
     lines: [Lines; 3],
-    lines_of_guests: BTreeMap<GuestId, [Lines; 2]>,
+    lines_of_guests: SortedMap<GuestId, [Lines; 2]>,
 }
 
 /// The same in a snapshot.
@@ -75,7 +74,7 @@ impl Process {
             crash: None,
             tap: None,
             lines: Default::default(),
-            lines_of_guests: BTreeMap::new(),
+            lines_of_guests: SortedMap::new(),
         }
     }
 

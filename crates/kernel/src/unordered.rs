@@ -6,7 +6,7 @@ mod crash;
 pub use crash::Fate;
 
 use crate::files::{Change, Files, Inode, PAGE, Tree};
-use std::collections::BTreeSet;
+use splitbrain_core::node::SortedSet;
 use std::ops::Range;
 
 #[derive(Clone, Default)]
@@ -66,7 +66,7 @@ impl Unordered {
 
     fn sync_directory(&mut self, directory: Inode) {
         // A rename from another directory takes the earlier changes of that directory with it.
-        let mut synced = BTreeSet::from([directory]);
+        let mut synced = SortedSet::from([directory]);
         let is_synced = |Pending { change, .. }: &Pending| {
             let is_synced = change.directories().any(|directory| synced.contains(&directory));
             synced.extend(change.directories().filter(|_| is_synced));

@@ -2,7 +2,7 @@
 
 use crate::causes::Causes;
 use crate::process::{Change, Process, Rates};
-use splitbrain_core::node::{LONGEST, Nanos, Need, NodeId};
+use splitbrain_core::node::{LONGEST, Nanos, Need, NodeId, SortedMap};
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::faults::survivors::Survivors;
@@ -16,7 +16,6 @@ use splitbrain_scenario::failures::{Part, PartKind};
 use splitbrain_scenario::{
     Problem, RunConfig, RunOptions, Scenario, ScenarioError, ScenarioFile, Seed, forbidden_fact,
 };
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Why a measurement has no result.
@@ -175,7 +174,7 @@ impl Cluster {
     /// Returns an ordinary scenario, which any command can repeat.
     pub(crate) fn file(&self, timeline: &Timeline) -> ScenarioFile {
         let mut file = self.scenario.file.clone();
-        let mut down: BTreeMap<usize, (usize, Nanos)> = BTreeMap::new();
+        let mut down: SortedMap<usize, (usize, Nanos)> = SortedMap::new();
         for Change { time, part } in &timeline.changes {
             match down.remove(part) {
                 Some((fault, since)) => {

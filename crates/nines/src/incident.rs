@@ -8,9 +8,8 @@ use crate::cluster::{Cluster, Run, Stop, Timeline, seconds};
 use crate::draws::Draws;
 use crate::measure::Study;
 use crate::process::{Change, State, flipped};
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_scenario::failures::PartKind;
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The times of a run.
@@ -84,7 +83,7 @@ fn node_of(cluster: &Cluster, part: usize) -> Option<NodeId> {
 /// Returns the node that has last served each zone before this time.
 fn busy_nodes(run: &Run, time: f64) -> Vec<NodeId> {
     let served = run.requests.counted().filter(|request| request.outcome.is_success() && seconds(request.end) < time);
-    served.map(|request| (request.zone, request.node)).collect::<BTreeMap<_, _>>().into_values().collect()
+    served.map(|request| (request.zone, request.node)).collect::<SortedMap<_, _>>().into_values().collect()
 }
 
 /// Returns the parts that are as likely as `last` to have failed last, and lead to the same class of states.

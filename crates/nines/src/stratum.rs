@@ -7,7 +7,7 @@ use crate::estimate::Estimate;
 use crate::incident::{Incident, Pace, Sample};
 use crate::measure::Study;
 use crate::process::State;
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// Runs become at most 16 times as long.
 const DOUBLINGS_MAX: u32 = 4;
@@ -43,7 +43,7 @@ impl Stratum {
     /// Returns the strata of a group, without samples.
     pub fn all_of(study: &Study, group: &Group) -> Vec<Stratum> {
         let (causes, process) = (&study.cluster.causes, &study.cluster.process);
-        let mut classes: BTreeMap<Class, Vec<(State, f64)>> = BTreeMap::new();
+        let mut classes: SortedMap<Class, Vec<(State, f64)>> = SortedMap::new();
         for (state, probability) in causes.states(group, process, &mut Draws::new(study.options.seed, &group.counts)) {
             classes.entry(study.class_of(&state)).or_default().push((state, probability));
         }

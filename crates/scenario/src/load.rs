@@ -36,9 +36,8 @@ use serde_json::Value;
 pub use source::bytes_of;
 use source::{STDIN, in_failure_file, text_of};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{FormerBehaviour, NodeRole};
+use splitbrain_core::node::{FormerBehaviour, NodeRole, SortedSet};
 use splitbrain_core::spec::story::some_of;
-use std::collections::BTreeSet;
 use std::path::Path;
 pub use strict::Strict;
 pub use syntax::json_of;
@@ -67,7 +66,7 @@ pub struct Scenario {
     /// The errors found so far.
     problems: Vec<Problem>,
     /// The keys of the parts that could not be parsed.
-    broken: BTreeSet<String>,
+    broken: SortedSet<String>,
     /// The names in faults that may be roles of the protocol.
     unknown_targets: Vec<String>,
     /// The roles that have replaced such names.
@@ -295,7 +294,7 @@ fn as_written(text: &str, overrides: &[String]) -> Result<Value, Problem> {
 }
 
 fn overridden(value: Value) -> Parsed {
-    let mut understood = understand(value, &BTreeSet::new());
+    let mut understood = understand(value, &SortedSet::new());
     for problem in &mut understood.problems {
         problem.message.push_str(" (after --set)");
     }

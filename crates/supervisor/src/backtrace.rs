@@ -6,7 +6,7 @@ use crate::memory::Memory;
 use crate::stack::{Code, Frame};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// An endless recursion has thousands of frames.
 const DEPTH_MAX: usize = 64;
@@ -31,8 +31,8 @@ pub fn of_threads(threads: &[Pid]) -> Vec<Vec<String>> {
 }
 
 /// Looks up all addresses, and reads each file only once.
-fn sources(thread: Pid, code: &Code, addresses: &[u64]) -> BTreeMap<u64, Vec<Source>> {
-    let mut sources = BTreeMap::new();
+fn sources(thread: Pid, code: &Code, addresses: &[u64]) -> SortedMap<u64, Vec<Source>> {
+    let mut sources = SortedMap::new();
     for mapping in Mapping::all(thread).into_iter().filter(|mapping| mapping.is_code) {
         let within = addresses.iter().filter(|address| mapping.addresses.contains(address));
         let frames = within.filter_map(|address| Some((*address, code.frame(*address)?)));

@@ -12,8 +12,8 @@ use elf::segment::{ProgramHeader, SegmentTable};
 use elf::{ElfBytes, endian::LittleEndian};
 use framehop::ExplicitModuleSectionInfo;
 use nix::unistd::Pid;
+use splitbrain_core::node::SortedMap;
 use splitbrain_kernel::files::PAGE;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,7 +21,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 type Elf<'a> = ElfBytes<'a, LittleEndian>;
 
 /// The files that have been read, by device, inode and time.
-static KNOWN: Mutex<BTreeMap<[u64; 4], Option<Arc<Binary>>>> = Mutex::new(BTreeMap::new());
+static KNOWN: Mutex<SortedMap<[u64; 4], Option<Arc<Binary>>>> = Mutex::new(SortedMap::new());
 
 /// Its addresses are those that the linker has given.
 pub struct Binary {

@@ -9,7 +9,7 @@ use crate::program::Program;
 use nix::libc::CLOCK_MONOTONIC;
 use nix::sys::ptrace;
 use nix::unistd::Pid;
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 use std::fs::File;
 use std::io;
 use std::ops::Range;
@@ -22,7 +22,7 @@ const TRAP: u8 = 0xf4;
 const STATUS_FLAGS: u64 = 0x8d5;
 
 /// The offsets of these instructions, by the device, inode and time of a file and the range within it.
-static FOUND: Mutex<BTreeMap<[u64; 6], Vec<u64>>> = Mutex::new(BTreeMap::new());
+static FOUND: Mutex<SortedMap<[u64; 6], Vec<u64>>> = Mutex::new(SortedMap::new());
 
 #[derive(PartialEq, Eq)]
 pub enum Emulated {

@@ -27,9 +27,8 @@ use nix::sys::socket::{UnixAddr, connect};
 use nix::sys::stat::{Mode, fstat, stat};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, write};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_kernel::files::{Change, Request, Tree};
-use std::collections::BTreeSet;
 use std::ffi::CStr;
 use std::fmt;
 use std::io::{self, PipeReader, PipeWriter, Read};
@@ -131,7 +130,7 @@ pub struct Machine {
     /// Whether a named pipe has ever been among its own files.
     pub(crate) has_fifos: AtomicBool,
     /// The entries of the host's private folders that stay visible.
-    kept: OnceLock<BTreeSet<PathBuf>>,
+    kept: OnceLock<SortedSet<PathBuf>>,
 }
 
 /// The real numbers of a machine's file systems.

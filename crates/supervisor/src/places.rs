@@ -4,12 +4,11 @@ use crate::memory::Memory;
 use crate::stack::{Code, Frame};
 use crate::thread::Thread;
 use cpp_demangle::DemangleOptions;
-use splitbrain_core::node::Digest;
 use splitbrain_core::node::failpoints::{CALLED_BY, Selector, has_callers};
 use splitbrain_core::node::places::{
     CallKind, Place, PlaceId, form_of_line, form_of_path, former_form_of_path, matches_pattern,
 };
-use std::collections::BTreeMap;
+use splitbrain_core::node::{Digest, SortedMap};
 use std::sync::Arc;
 
 /// The number of callers in the description of a place.
@@ -50,12 +49,12 @@ impl Act {
 /// The places of a process, until its code changes.
 pub struct Places {
     code: Code,
-    known: BTreeMap<u64, Arc<Place>>,
+    known: SortedMap<u64, Arc<Place>>,
 }
 
 impl Places {
     pub fn of(thread: &Thread) -> Places {
-        Places { code: Code::of(thread.id), known: BTreeMap::new() }
+        Places { code: Code::of(thread.id), known: SortedMap::new() }
     }
 
     pub fn find(&mut self, act: &Act, thread: &Thread) -> Arc<Place> {

@@ -6,9 +6,9 @@
 use nix::errno::Errno;
 use nix::poll::PollFlags;
 use nix::sys::socket::{MsgFlags, Shutdown, recv, send, setsockopt, shutdown, sockopt};
+use splitbrain_core::node::SortedMap;
 use splitbrain_kernel::network::{Error, Network, Readiness, Settings, SocketId, TcpState};
 use std::cell::{Cell, RefCell, RefMut};
-use std::collections::BTreeMap;
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::rc::Rc;
 
@@ -29,7 +29,7 @@ pub struct Socket {
 }
 
 /// The values that the program has set, by level and name.
-pub type SetOptions = BTreeMap<(i32, i32), Vec<u8>>;
+pub type SetOptions = SortedMap<(i32, i32), Vec<u8>>;
 
 fn put(end: &OwnedFd, count: usize) {
     let _ = send(end.as_raw_fd(), &[0; PLUG][..count], MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_NOSIGNAL);

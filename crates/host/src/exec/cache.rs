@@ -1,9 +1,9 @@
 //! The page cache of a program that runs without the engine, and the states that a power failure can leave of it.
 
 use crate::disk::{Disk, FileSystem, Image, Record, WRITE_BACK, write_back_period};
-use splitbrain_core::node::{Nanos, Purpose, Stable, Stream};
+use splitbrain_core::node::{Nanos, Purpose, SortedMap, Stable, Stream};
 use splitbrain_kernel::files::{Files, JournalKind, Request, losses};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
@@ -152,7 +152,7 @@ impl Leftover {
         std::fs::create_dir_all(&files)?;
         splitbrain_supervisor::write_files(&files, &self.folder.0)?;
 
-        let output = Image::of(&BTreeMap::from([("printed".to_owned(), printed.to_vec())]));
+        let output = Image::of(&SortedMap::from([("printed".to_owned(), printed.to_vec())]));
         splitbrain_supervisor::write_files(folder, &output.0)
     }
 }

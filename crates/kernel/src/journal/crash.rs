@@ -2,8 +2,8 @@
 
 use super::{ALL, Journal, Kind, Piece, Position, Update};
 use crate::files::{Inode, PAGE, Tree};
-use splitbrain_core::node::Stream;
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::node::{SortedSet, Stream};
+use std::collections::BTreeMap;
 
 /// The draws of one power failure. They are the same for both file systems, so that their results can be compared.
 pub(crate) struct Luck {
@@ -40,7 +40,7 @@ impl Pattern {
 impl Luck {
     /// Returns `None` if a power failure changes nothing.
     pub fn draw(journals: &[Journal; 2], choice: Option<u32>, draws: &mut Stream) -> Option<Luck> {
-        let positions = Vec::from_iter(journals.iter().flat_map(Journal::positions).collect::<BTreeSet<_>>());
+        let positions = Vec::from_iter(journals.iter().flat_map(Journal::positions).collect::<SortedSet<_>>());
         let has_dropped = journals[0].inodes.values().any(|state| !state.dropped_pages.is_empty());
         if positions.is_empty() && !has_dropped {
             return None;
@@ -167,7 +167,7 @@ impl Journal {
         // A page takes its earlier writes along.
         let is_passed = |piece: &Piece| piece.position <= position && piece.page() <= offset / PAGE;
         let is_new = |piece: &&Piece| is_passed(piece) && (piece.is_append || piece.size > size);
-        let pages: BTreeSet<usize> = pieces.iter().filter(is_new).map(Piece::page).collect();
+        let pages: SortedSet<usize> = pieces.iter().filter(is_new).map(Piece::page).collect();
         for piece in pieces.extract_if(.., |piece| is_passed(piece) && pages.contains(&piece.page())) {
             piece.land_whole(file, &mut self.durable);
         }

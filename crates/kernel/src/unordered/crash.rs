@@ -5,8 +5,7 @@
 
 use super::{Pending, Unordered};
 use crate::files::{Change, Inode, Name, Remains, Tree};
-use splitbrain_core::node::Stream;
-use std::collections::BTreeSet;
+use splitbrain_core::node::{SortedSet, Stream};
 
 /// What a crash does with a pending change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -85,7 +84,7 @@ impl Unordered {
     /// Does so only for the changes of one name or one inode. A directory moves or goes after all earlier changes,
     /// because the result must be a tree.
     fn order_each_name(&self, fates: &mut [Fate]) {
-        let (mut lost_names, mut lost_inodes) = (BTreeSet::new(), BTreeSet::new());
+        let (mut lost_names, mut lost_inodes) = (SortedSet::new(), SortedSet::new());
         for (Pending { change, .. }, fate) in self.pending.iter().zip(fates) {
             let (names, inodes, takes_name): (Vec<&Name>, Vec<Inode>, bool) = match change {
                 Change::Link { inode, from, to } => (from.iter().chain(to).collect(), vec![*inode], from.is_some()),

@@ -1,11 +1,10 @@
 //! The checks of a scenario that do not depend on its protocol.
 
 use crate::{Problem, RunConfig, ScenarioFile};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::Shape;
 use splitbrain_engine::overrides::{Draw, End, Redraw};
-use std::collections::BTreeSet;
 
 /// The maximum number of nodes.
 const NODES_MAX: u32 = 10_000;
@@ -139,7 +138,7 @@ fn check_changes(file: &ScenarioFile, found: &mut Vec<Problem>) {
 }
 
 fn names_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
-    let mut names = BTreeSet::new();
+    let mut names = SortedSet::new();
     for (place, fault) in file.faults.iter().enumerate() {
         if let Some(name) = fault.name.as_deref()
             && !names.insert(name)

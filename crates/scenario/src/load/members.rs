@@ -3,6 +3,7 @@
 use super::read;
 use super::short_forms::is_one_of;
 use serde_json::{Map, Value, json};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId};
 use std::collections::BTreeSet;
 
@@ -34,7 +35,7 @@ impl Change {
 /// Prepares a scenario for the joins and leaves among the faults at these places.
 pub(super) fn expand_joins_and_leaves(keys: &mut Object, places: &[usize]) {
     let mut changes = Vec::from_iter(places.iter().filter_map(|place| Change::of(*place, &keys["faults"][place])));
-    changes.sort_unstable_by_key(|change| (change.at.is_none(), change.at, change.place));
+    changes.compact_sort_by_key(|change| (change.at.is_none(), change.at, change.place));
 
     if changes.is_empty() {
         return;

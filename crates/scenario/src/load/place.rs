@@ -4,8 +4,8 @@
 use jsonc_parser::ast::Value as Syntax;
 use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
+use splitbrain_core::node::SortedMap;
 use splitbrain_engine::faults::declared::KINDS;
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The positions of a JSON value and of everything in it.
@@ -21,7 +21,7 @@ pub(super) struct Tree {
 pub(super) enum Inside {
     Plain,
     List(Vec<Tree>),
-    Object(BTreeMap<String, (Range<usize>, Tree)>),
+    Object(SortedMap<String, (Range<usize>, Tree)>),
 }
 
 /// A duplicate key in an object: its path and both positions.
@@ -50,7 +50,7 @@ impl Tree {
                 Inside::List(list.elements.iter().enumerate().map(item).collect())
             }
             Syntax::Object(object) => {
-                let mut keys: BTreeMap<String, (Range<usize>, Tree)> = BTreeMap::new();
+                let mut keys: SortedMap<String, (Range<usize>, Tree)> = SortedMap::new();
                 for property in &object.properties {
                     let (key, at) = (property.name.as_str(), property.name.start()..property.name.end());
                     let path = if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };

@@ -7,10 +7,10 @@ use super::understand::{Parsed, lies_in, take_away, understand};
 use crate::error::line_and_column;
 use crate::{Problem, ProblemKind};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use splitbrain_core::node::SortedSet;
 
 /// Returns whether a problem is independent of the parts that could not be parsed. Others are only follow-on errors.
-pub(super) fn counts(problem: &Problem, broken: &BTreeSet<String>) -> bool {
+pub(super) fn counts(problem: &Problem, broken: &SortedSet<String>) -> bool {
     let key = problem.key.as_str();
     if broken.iter().any(|part| lies_in(key, part)) {
         return false;
@@ -50,8 +50,8 @@ pub(super) fn placed(mut problems: Vec<Problem>, tree: &Tree) -> Vec<Problem> {
 pub(super) fn parse_text(text: &str, mut value: Value) -> Result<(Tree, Parsed), Problem> {
     let (tree, twice) = tree_of(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
     let mut problems = stands_twice(text, twice);
-    let mut invalid = BTreeSet::new();
-    let mut broken = BTreeSet::new();
+    let mut invalid = SortedSet::new();
+    let mut broken = SortedSet::new();
     for key in tree.lists_for_objects() {
         match key.strip_prefix("faults[").and_then(|rest| rest.split(']').next()) {
             Some(place) => invalid.extend(place.parse::<usize>()),

@@ -2,8 +2,8 @@
 
 use crate::{Problem, ScenarioError};
 use serde_json::Value;
+use splitbrain_core::node::SortedMap;
 use splitbrain_core::text::{decode, plain};
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -35,7 +35,7 @@ pub(super) const STDIN: &str = "-";
 ///
 /// A stream can be read only once, so its content is cached for later calls.
 pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
-    static STREAMS: Mutex<BTreeMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(BTreeMap::new());
+    static STREAMS: Mutex<SortedMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(SortedMap::new());
     let all = |source: &mut dyn Read| {
         let mut bytes = Vec::new();
         match source.take(FILE_MAX + 1).read_to_end(&mut bytes) {

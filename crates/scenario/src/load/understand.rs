@@ -4,24 +4,23 @@ use crate::load::{ReadError, apply_value, read};
 use crate::{Problem, ProblemKind, ScenarioFile};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::{Nanos, NodeId, SortedSet};
 use splitbrain_engine::faults::declared::{Fault, Pause};
-use std::collections::BTreeSet;
 
 /// A scenario and its errors. Parts that could not be parsed have their default values.
 pub(super) struct Parsed {
     pub file: ScenarioFile,
     pub problems: Vec<Problem>,
     /// The keys of the parts that could not be parsed.
-    pub broken: BTreeSet<String>,
+    pub broken: SortedSet<String>,
 }
 
 /// The maximum number of errors reported for one part.
 const PROBLEMS_MAX: usize = 1000;
 
 /// Parses as much of a scenario as possible. `invalid` contains the indices of faults with known errors.
-pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
-    let mut parts = Parts { keys: Map::new(), problems: Vec::new(), broken: BTreeSet::new() };
+pub(super) fn understand(value: Value, invalid: &SortedSet<usize>) -> Parsed {
+    let mut parts = Parts { keys: Map::new(), problems: Vec::new(), broken: SortedSet::new() };
     match value {
         Value::Object(keys) => parts.keys = keys,
         other => parts.problems.extend(wrong::<ScenarioFile>(&other)),
@@ -62,7 +61,7 @@ pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
 struct Parts {
     keys: Map<String, Value>,
     problems: Vec<Problem>,
-    broken: BTreeSet<String>,
+    broken: SortedSet<String>,
 }
 
 impl Parts {
@@ -89,7 +88,7 @@ impl Parts {
         self.read(key, value)
     }
 
-    fn faults(&mut self, invalid: &BTreeSet<usize>) -> Vec<Fault> {
+    fn faults(&mut self, invalid: &SortedSet<usize>) -> Vec<Fault> {
         let list = match self.keys.remove("faults") {
             None => return Vec::new(),
             Some(Value::Array(list)) => list,

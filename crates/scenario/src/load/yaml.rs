@@ -7,7 +7,7 @@ use super::verbatim::reaches_program;
 use crate::{Problem, ProblemKind};
 use saphyr_parser::{Event, Parser, ScalarStyle, Span, StrInput};
 use serde_json::{Map, Number, Value};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 use std::ops::Range;
 
 /// Only a schedule is longer, and programs write those as JSON.
@@ -34,7 +34,7 @@ pub(super) fn read(text: &str) -> Result<Document, Problem> {
     let start = text.len() - text.trim_start_matches('\u{feff}').len();
     let offsets = text[start..].char_indices().map(|(at, _)| start + at).chain([text.len()]).collect();
     let events = Parser::new_from_str(&text[start..]);
-    let mut reader = Reader { events, offsets, anchors: BTreeMap::new(), copied: 0, twice: Vec::new() };
+    let mut reader = Reader { events, offsets, anchors: SortedMap::new(), copied: 0, twice: Vec::new() };
 
     let mut first = None;
     loop {
@@ -63,7 +63,7 @@ struct Reader<'t> {
     events: Parser<'t, StrInput<'t>>,
     /// The position in bytes of each character, and of the end.
     offsets: Vec<usize>,
-    anchors: BTreeMap<usize, Parsed>,
+    anchors: SortedMap<usize, Parsed>,
     copied: usize,
     twice: Vec<DuplicateKey>,
 }
@@ -151,7 +151,7 @@ impl<'t> Reader<'t> {
     }
 
     fn object(&mut self, start: usize, path: &str, depth: usize) -> Result<Parsed, Problem> {
-        let (mut values, mut trees) = (Map::new(), BTreeMap::new());
+        let (mut values, mut trees) = (Map::new(), SortedMap::new());
         let (mut bytes, mut height, mut end) = (BYTES_PER_VALUE, 0, start + 1);
         loop {
             let (key, key_at) = match self.next()? {

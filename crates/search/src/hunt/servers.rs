@@ -35,12 +35,12 @@ use corpus::{Acquaintance, Corpus};
 use serde_json::json;
 use shares::{Shares, Turn};
 use splitbrain_core::node::places::PlaceId;
-use splitbrain_core::node::{Digest, Nanos, Purpose, Stream};
+use splitbrain_core::node::{Digest, Nanos, Purpose, SortedMap, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_results::Record;
 use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 use steps::Step;
 
@@ -92,15 +92,15 @@ pub(super) struct Servers<'a> {
     untried: Vec<Vec<Step>>,
     corpus: Corpus,
     /// The corpus at the beginning of this round. What a run does must not depend on the batches.
-    known: BTreeMap<PlaceId, Acquaintance>,
+    known: SortedMap<PlaceId, Acquaintance>,
     shares: Shares,
     /// The kinds of the runs whose results are due.
     turns: VecDeque<Turn>,
     /// The runs that confirm alarms, and their numbers by the form of the alarm.
     confirmations: VecDeque<Job>,
-    alarms: BTreeMap<String, u32>,
+    alarms: SortedMap<String, u32>,
     /// Chance decides which run learns one of these, so no result has them.
-    cold_starts: Mutex<BTreeSet<String>>,
+    cold_starts: Mutex<SortedSet<String>>,
     is_first_shard: bool,
     runs: usize,
     /// The first seed of the runs that now share a start.
@@ -123,11 +123,11 @@ impl<'a> Servers<'a> {
             untried: episodes[1..].to_vec(),
             episodes: episodes.into(),
             corpus: Corpus::default(),
-            known: BTreeMap::new(),
+            known: SortedMap::new(),
             shares: Shares::default(),
             turns: VecDeque::new(),
             confirmations: VecDeque::new(),
-            alarms: BTreeMap::new(),
+            alarms: SortedMap::new(),
             cold_starts: Mutex::default(),
             is_first_shard: shard == 0,
             runs: 0,

@@ -5,12 +5,11 @@
 
 use crate::shrink::settings::{Failure, Load, first_failure};
 use rayon::prelude::*;
-use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
 use splitbrain_engine::faults::declared::{Fault, Kind, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_scenario::{ScenarioFile, Seed};
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -191,7 +190,7 @@ impl Shrinker<'_> {
         let Some(script) = self.best.file.workload.script.clone().filter(|script| script.len() > PARTS_MAX) else {
             return;
         };
-        for client in BTreeSet::from_iter(script.iter().map(|line| client_of(line))).into_iter().take(PARTS_MAX) {
+        for client in SortedSet::from_iter(script.iter().map(|line| client_of(line))).into_iter().take(PARTS_MAX) {
             self.change(|file| {
                 file.workload.script.iter_mut().for_each(|own| own.retain(|line| client_of(line) != client))
             });

@@ -6,8 +6,8 @@ use super::placeholders::{Placeholders, address};
 use super::templates::{self, TestCommand};
 use super::text::{Content, Details, Scalar, Words};
 use regex_lite::Regex;
-use splitbrain_core::node::NodeId;
 use splitbrain_core::node::host::Inheritance;
+use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
 use splitbrain_scenario::split_command;
 use splitbrain_supervisor::{Command, Mount, Options, WORKING_DIRECTORY};
@@ -38,7 +38,7 @@ pub struct Plan {
     pub has_server: bool,
     /// Whether it is ready only when it listens, unless `ready` says otherwise.
     pub needs_port: bool,
-    pub actions: BTreeMap<String, Action>,
+    pub actions: SortedMap<String, Action>,
     pub tests: Vec<Test>,
     /// The executables among the tests that never run.
     pub strays: Vec<PathBuf>,
@@ -48,7 +48,7 @@ pub struct Plan {
     pub driver: Option<Command>,
     pub setup: Option<Command>,
     pub cluster_setup: Option<Command>,
-    pub files: BTreeMap<String, Vec<u8>>,
+    pub files: SortedMap<String, Vec<u8>>,
     /// The files of the host of which `files` has copies.
     pub originals: Vec<PathBuf>,
     pub ready_port: Option<u16>,
@@ -60,7 +60,7 @@ pub struct Plan {
 fn merged<'a, T>(
     own: &'a BTreeMap<String, T>,
     of_role: Option<&'a BTreeMap<String, T>>,
-) -> BTreeMap<&'a String, &'a T> {
+) -> SortedMap<&'a String, &'a T> {
     own.iter().chain(of_role.into_iter().flatten()).collect()
 }
 
@@ -216,7 +216,7 @@ fn at(key: &'static str) -> impl Fn(String) -> Invalid {
     move |why| (key, why)
 }
 
-fn mounts(names: Placeholders, given: &BTreeMap<&String, &String>) -> Result<Vec<Mount>, String> {
+fn mounts(names: Placeholders, given: &SortedMap<&String, &String>) -> Result<Vec<Mount>, String> {
     let mut mounts: Vec<Mount> = Vec::new();
     for (text, source) in given {
         let place: PathBuf = Path::new(text).components().collect();
@@ -263,7 +263,7 @@ fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, V
     Ok((inside.to_owned(), bytes))
 }
 
-fn environment(names: Placeholders, given: &BTreeMap<&String, &Scalar>) -> Result<Environment, String> {
+fn environment(names: Placeholders, given: &SortedMap<&String, &Scalar>) -> Result<Environment, String> {
     let mut variables = machine::environment(Inheritance::Few, &names.config.host, names.config.processors);
     variables.insert("PYTHONUNBUFFERED".into(), "1".into());
     variables.extend(machine::OF_SDKS.map(|[name, path]| (name.into(), path.into())));
@@ -285,7 +285,7 @@ fn command(
     names: Placeholders,
     words: &Words,
     environment: &Environment,
-    files: &BTreeMap<String, Vec<u8>>,
+    files: &SortedMap<String, Vec<u8>>,
 ) -> Result<Command, String> {
     let words: Vec<String> = match words {
         Words::List(words) => words.iter().map(|word| names.fill(word)).collect::<Result<_, _>>()?,

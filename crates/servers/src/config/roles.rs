@@ -3,8 +3,7 @@
 use super::Workload;
 use super::file::{Config, Role};
 use super::text::{Action, Words};
-use splitbrain_core::node::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 
 impl Role {
     /// Returns whether it has a value of its own for this key.
@@ -33,7 +32,7 @@ impl Config {
     }
 
     /// Returns the names of the patterns in `facts`, including those of roles.
-    pub fn fact_names(&self) -> BTreeSet<&str> {
+    pub fn fact_names(&self) -> SortedSet<&str> {
         let of_roles = self.roles.values().filter(|role| !role.nodes.is_empty()).flat_map(|role| role.facts.keys());
         self.facts.keys().chain(of_roles).map(String::as_str).collect()
     }
@@ -95,7 +94,7 @@ impl Config {
         self.role(node).and_then(|(_, role)| role.tests.as_ref()).or_else(|| self.for_client(node)?.tests.as_ref())
     }
 
-    pub fn actions_of(&self, node: NodeId) -> BTreeMap<&String, &Action> {
+    pub fn actions_of(&self, node: NodeId) -> SortedMap<&String, &Action> {
         let common = self.for_server(node).into_iter().flat_map(|config| &config.actions);
         common.chain(self.role(node).into_iter().flat_map(|(_, role)| &role.actions)).collect()
     }

@@ -4,7 +4,7 @@ use super::etcd::Etcd;
 use super::redis::Redis;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 use std::io::{self, BufReader, Write};
 use std::net::TcpStream;
 
@@ -77,7 +77,7 @@ impl Driver {
 }
 
 fn serve(connect: Connect, address_of: &dyn Fn(Option<&str>) -> String) -> io::Result<()> {
-    let mut open: BTreeMap<String, Box<dyn Client>> = BTreeMap::new();
+    let mut open: SortedMap<String, Box<dyn Client>> = SortedMap::new();
     for line in io::stdin().lines() {
         let line = line?;
         let wrong = |why| io::Error::other(format!("found `{line}`, expected an operation of `key-value`: {why}"));

@@ -2,10 +2,9 @@
 
 use super::{Call, Reply};
 use serde_json::Value;
-use splitbrain_core::node::Outcome;
+use splitbrain_core::node::{Outcome, SortedMap};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_families::store;
-use std::collections::BTreeMap;
 
 /// An outage begins with one failure that follows a success. This many show a fault of the operation itself.
 const FAILURES_MIN: u32 = 3;
@@ -15,7 +14,7 @@ pub struct Evidence {
     /// Whether the latest answer to any operation was a result.
     has_just_served: bool,
     /// For each kind of operation, the failures that have followed such an answer.
-    failures: BTreeMap<String, u32>,
+    failures: SortedMap<String, u32>,
     /// Whether a store has acknowledged a value.
     has_written: bool,
 }

@@ -6,7 +6,7 @@ use super::{Op, Reply, Settings, export, history, rounds, store};
 use serde::Serialize;
 use serde_json::{Map, Value};
 use splitbrain_core::node::external::LogLine;
-use splitbrain_core::node::{Family, Nanos, RequestId};
+use splitbrain_core::node::{Family, Nanos, RequestId, SortedSet};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, fact};
 use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::HistoryCheck;
@@ -15,7 +15,6 @@ use splitbrain_core::spec::measure::Measure;
 use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::store::OPERATIONS;
-use std::collections::BTreeSet;
 
 /// The problem: real servers act as one store.
 #[derive(Clone, Copy, Debug)]
@@ -212,7 +211,7 @@ impl FamilySpec for Servers {
 
     fn counted(history: &History<Self>, _: Option<&Value>) -> Vec<(&'static str, u64)> {
         let answered = history.iter().filter(|event| matches!(&event.stage, Stage::Ok(own) if *own != Reply::Excused));
-        let servers: BTreeSet<_> = answered.filter_map(|event| event.op.finally_at).collect();
+        let servers: SortedSet<_> = answered.filter_map(|event| event.op.finally_at).collect();
         Vec::from_iter((!servers.is_empty()).then_some(("servers that answered final reads", servers.len() as u64)))
     }
 

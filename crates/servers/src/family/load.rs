@@ -3,10 +3,9 @@
 use super::{ACCOUNTS, Call, Lease, Op, Reply, Servers, Settings, Step};
 use crate::config::{Prefix, TestCommand, Workload};
 use serde_json::Value;
-use splitbrain_core::node::{ClientId, Nanos, Stream};
+use splitbrain_core::node::{ClientId, Nanos, SortedMap, SortedSet, Stream};
 use splitbrain_core::spec::family::Generator;
 use splitbrain_families::store::{self, Key};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// As in Jepsen, transactions are short, and a new key replaces one with many writes.
 const STEPS_MAX: u64 = 4;
@@ -25,16 +24,16 @@ pub struct Load {
 
     reads_first: bool,
     /// The keys that have been read since the clients have begun to settle.
-    reread: Option<BTreeSet<Key>>,
+    reread: Option<SortedSet<Key>>,
 
     ttl: Nanos,
     /// The lock that each client believes it has.
-    held: BTreeMap<ClientId, Lease>,
+    held: SortedMap<ClientId, Lease>,
 
     /// The test commands that are left to run, once a node has listed them.
     commands: Option<Vec<TestCommand>>,
     /// The latest command of each client.
-    running: BTreeMap<ClientId, String>,
+    running: SortedMap<ClientId, String>,
 }
 
 struct Slot {
@@ -53,9 +52,9 @@ impl Generator<Servers> for Load {
             reads_first: false,
             reread: None,
             ttl: Nanos::ZERO,
-            held: BTreeMap::new(),
+            held: SortedMap::new(),
             commands: None,
-            running: BTreeMap::new(),
+            running: SortedMap::new(),
         }
     }
 

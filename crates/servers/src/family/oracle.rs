@@ -4,11 +4,10 @@ use super::evidence::Evidence;
 use super::writes::{Call, Writes};
 use super::{Fact, Reply, Servers, Settings, operations};
 use serde_json::Value;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::family::{Invariant, invariant};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_core::spec::sometimes::Sometimes;
-use std::collections::{BTreeMap, BTreeSet};
 
 pub const INVARIANTS: &[Invariant] = &[
     invariant(
@@ -60,15 +59,15 @@ pub struct Checks {
     starts: Vec<Nanos>,
     /// The number of lost writes, once the final reads have been judged.
     lost: Option<u64>,
-    stored: BTreeMap<String, BTreeSet<NodeId>>,
+    stored: SortedMap<String, SortedSet<NodeId>>,
     /// The number of machines of clients.
     clients: usize,
-    damaged: BTreeSet<NodeId>,
+    damaged: SortedSet<NodeId>,
     /// The open requests.
-    open: BTreeMap<RequestId, operations::Call>,
+    open: SortedMap<RequestId, operations::Call>,
     evidence: Evidence,
     /// How often each excuse was needed.
-    excuses: BTreeMap<&'static str, u64>,
+    excuses: SortedMap<&'static str, u64>,
     /// They must match as soon as any server has been ready. One that never starts says nothing about them.
     needed_patterns: Vec<String>,
     sometimes: Sometimes,

@@ -6,13 +6,12 @@ use super::writes::Writes;
 use super::{Call, Op, Reply, Servers, Settings, Step};
 use crate::config::Workload;
 use splitbrain_consistency::workloads::{Options, finals};
-use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome};
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, SortedMap, SortedSet};
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::{Event, History, Stage};
 use splitbrain_core::spec::machines::{Round, Rounds};
 use splitbrain_families::store;
 use splitbrain_host::history::converted;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A system whose results keep changing gets this many times `config.recovery`.
 const PATIENCE: u64 = 10;
@@ -71,7 +70,7 @@ impl Reading<'_> {
     }
 
     /// Returns the node whose driver asks each server that has survived.
-    fn drivers(&self) -> BTreeMap<NodeId, NodeId> {
+    fn drivers(&self) -> SortedMap<NodeId, NodeId> {
         let (Settings { clients, entry_nodes, .. }, survivors) = (&self.settings, self.rounds.survivors);
         let alive = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
         let has_driver = |node: &NodeId| entry_nodes.as_ref().is_none_or(|nodes| nodes.contains(node));
@@ -89,7 +88,7 @@ impl Reading<'_> {
             return watchers.filter_map(|(watcher, server)| at(Call::Watch(watcher), server)).collect();
         }
 
-        let mut calls = BTreeMap::new();
+        let mut calls = SortedMap::new();
         for event in self.of_workload().iter().filter(|event| !event.op.call.reads_only()) {
             match &event.op.call {
                 Call::Store(op) => _ = calls.insert(Some(op.key()), Call::Store(store::Op::Get(op.key()))),
@@ -106,14 +105,14 @@ impl Reading<'_> {
     }
 
     /// Returns the server of each watcher. A stream that has gone silent shows only there. Other servers get a new one.
-    fn watchers(&self, servers: impl Iterator<Item = NodeId>) -> BTreeMap<ClientId, NodeId> {
-        let mut watchers = BTreeMap::new();
+    fn watchers(&self, servers: impl Iterator<Item = NodeId>) -> SortedMap<ClientId, NodeId> {
+        let mut watchers = SortedMap::new();
         for (op, reply) in results(self.of_workload()) {
             if let (Some(watcher), Reply::Events(batch)) = (op.call.watcher(), reply) {
                 watchers.insert(watcher, batch.server);
             }
         }
-        let watched: BTreeSet<NodeId> = watchers.values().copied().collect();
+        let watched: SortedSet<NodeId> = watchers.values().copied().collect();
         let unused = watchers.keys().last().map_or(0, |last| last.index() as u32 + 1);
         watchers.extend((unused..).map(ClientId::new).zip(servers.filter(|server| !watched.contains(server))));
         watchers

@@ -12,8 +12,7 @@
 
 use super::shared::Shared;
 use crate::config::{Prefix, TestCommand};
-use splitbrain_core::node::Stream;
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::node::{SortedMap, SortedSet, Stream};
 
 #[derive(Default)]
 pub struct Composer {
@@ -23,7 +22,7 @@ pub struct Composer {
     prefers_finally: bool,
 
     /// The commands that run or wait, in the order of their requests.
-    queue: BTreeMap<u64, Prefix>,
+    queue: SortedMap<u64, Prefix>,
     tickets: u64,
     started: Vec<Prefix>,
     has_killed: bool,
@@ -41,7 +40,7 @@ fn draw<T>(all: impl IntoIterator<Item = T>, draws: &mut Stream) -> Option<T> {
 
 impl Composer {
     pub fn new(all: Vec<TestCommand>, mut draws: Stream) -> Composer {
-        let template = draw(all.iter().map(|command| &command.template).collect::<BTreeSet<_>>(), &mut draws);
+        let template = draw(all.iter().map(|command| &command.template).collect::<SortedSet<_>>(), &mut draws);
         let with = |prefix| all.iter().filter(move |one| Some(&one.template) == template && one.prefix == prefix);
 
         let mut drawn: Vec<&TestCommand> = with(Prefix::Parallel).chain(with(Prefix::Serial)).collect();

@@ -8,11 +8,10 @@ use super::Server;
 use super::setup::restart_alone;
 use crate::config::Config;
 use splitbrain_core::node::failpoints::{CrashStates, Restart, Side};
-use splitbrain_core::node::{Context, Nanos, NodeId, Stable};
+use splitbrain_core::node::{Context, Nanos, NodeId, SortedMap, SortedSet, Stable};
 use splitbrain_host::disk::{Disk, Image, Record};
 use splitbrain_host::process::Event;
 use splitbrain_kernel::files::Request;
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -23,9 +22,9 @@ pub struct Histories(Mutex<Inner>);
 struct Inner {
     lives: Vec<Life>,
     /// By their index among the observed calls.
-    calls: BTreeMap<usize, Position>,
+    calls: SortedMap<usize, Position>,
     /// The fingerprints of the disks from which a server has been restarted.
-    tried: BTreeSet<u128>,
+    tried: SortedSet<u128>,
 }
 
 /// The time from a start of a server to its end.

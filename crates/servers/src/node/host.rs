@@ -12,7 +12,7 @@ use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
+use splitbrain_core::node::{Context, Nanos, NodeId, SortedSet, Stream};
 use splitbrain_host::clock::Clock;
 use splitbrain_host::disk::{self, Image};
 use splitbrain_host::log::short;
@@ -23,7 +23,6 @@ use splitbrain_kernel::files::Request;
 use splitbrain_kernel::network::Network;
 use splitbrain_supervisor::{Command, Machine, SharedNetwork, StartError, Supervisor};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -75,7 +74,7 @@ pub struct Server {
     pub(super) shared: Shared,
     pub(super) monitor: Rc<Monitor>,
     /// The fingerprints of the assertions that have become facts.
-    pub(super) asserted: BTreeSet<u64>,
+    pub(super) asserted: SortedSet<u64>,
     pub(super) backlog: Backlog,
     pub(super) drivers: Vec<Driver>,
     pub(super) last_answer: Option<String>,
@@ -130,7 +129,7 @@ impl Server {
             is_killed: false,
             shared,
             monitor,
-            asserted: BTreeSet::new(),
+            asserted: SortedSet::new(),
             backlog: Backlog::default(),
             drivers: Vec::new(),
             last_answer: None,

@@ -5,9 +5,8 @@ use crate::config::{Config, Invalid, Plan, Workload};
 use serde_json::{Value, json};
 use splitbrain_core::node::external::{Abilities, NamedAction};
 use splitbrain_core::node::{
-    Delays, Feature, FinalReads, Harness, Nanos, Need, NodeId, NodeRole, PlantedBug, Protocol, schema_of,
+    Delays, Feature, FinalReads, Harness, Nanos, Need, NodeId, NodeRole, PlantedBug, Protocol, SortedMap, schema_of,
 };
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 const UNATTENDED: &str = "without `config.driver` or `config.tests`, nothing calls the servers: a run checks only that \
@@ -142,9 +141,9 @@ fn abilities(config: &Config, nodes: u32) -> Abilities {
         abilities.unsupported = workload.operations().mixed.iter().copied().filter(is_missing).collect();
     }
 
-    let mut owners: BTreeMap<&String, Vec<NodeId>> = BTreeMap::new();
+    let mut owners: SortedMap<&String, Vec<NodeId>> = SortedMap::new();
     for node in NodeId::all(nodes) {
-        config.actions_of(node).into_keys().for_each(|name| owners.entry(name).or_default().push(node));
+        config.actions_of(node).into_iter().for_each(|(name, _)| owners.entry(name).or_default().push(node));
     }
     for (name, owners) in owners {
         let details = config.actions_of(owners[0])[name].details();

@@ -2,9 +2,8 @@
 
 use super::composer::Composer;
 use super::crash_states::Histories;
-use splitbrain_core::node::{ClientId, NodeId};
+use splitbrain_core::node::{ClientId, NodeId, SortedMap, SortedSet};
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -18,11 +17,11 @@ pub struct Knowledge {
     pub has_begun_on_signal: bool,
     pub composer: Composer,
     /// The revision that each watcher needs next.
-    pub positions: BTreeMap<ClientId, u64>,
+    pub positions: SortedMap<ClientId, u64>,
     /// The nodes that an action has taken out of the cluster, with its name.
-    pub removed: BTreeMap<NodeId, &'static str>,
-    pub damaged: BTreeSet<NodeId>,
+    pub removed: SortedMap<NodeId, &'static str>,
+    pub damaged: SortedSet<NodeId>,
     /// The number of drivers that have warmed up on each node.
-    pub warm_ups: BTreeMap<NodeId, u32>,
+    pub warm_ups: SortedMap<NodeId, u32>,
     pub histories: Arc<Histories>,
 }

@@ -5,13 +5,12 @@
 
 use super::Server;
 use crate::config::address;
-use splitbrain_core::node::{Context, Digest, Nanos, NodeId, Purpose, Stream};
+use splitbrain_core::node::{Context, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
 use splitbrain_host::disk::Image;
 use splitbrain_host::process::Process;
 use splitbrain_kernel::network::Network;
 use splitbrain_supervisor::{Machine, SharedNetwork, Snapshot, StartError, Supervisor};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -21,7 +20,7 @@ const MEMORY_MAX: usize = 1 << 30;
 const MACHINES: u32 = 63;
 
 /// By a hash of the driver's settings, and the number of its start.
-static KNOWN: Mutex<BTreeMap<(u128, u32), Known>> = Mutex::new(BTreeMap::new());
+static KNOWN: Mutex<SortedMap<(u128, u32), Known>> = Mutex::new(SortedMap::new());
 
 #[derive(Clone)]
 enum Known {
@@ -34,7 +33,7 @@ enum Known {
     },
 }
 
-fn known() -> MutexGuard<'static, BTreeMap<(u128, u32), Known>> {
+fn known() -> MutexGuard<'static, SortedMap<(u128, u32), Known>> {
     KNOWN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

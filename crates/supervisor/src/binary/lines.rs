@@ -3,8 +3,8 @@
 use super::Elf;
 use addr2line::gimli::{self, EndianSlice, LittleEndian, SectionId};
 use elf::abi::ELFCOMPRESS_ZLIB;
+use splitbrain_core::node::SortedMap;
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::io::Read;
 
 /// A function in which an instruction lies, as far as it is known. Inlining gives one instruction several.
@@ -25,7 +25,7 @@ pub fn find(bytes: &[u8], addresses: &[u64]) -> Option<Vec<Vec<Source>>> {
     let context =
         addr2line::Context::from_dwarf(sections.borrow(|bytes| EndianSlice::new(bytes, LittleEndian))).ok()?;
 
-    let mut known: BTreeMap<u64, Vec<Source>> = BTreeMap::new();
+    let mut known: SortedMap<u64, Vec<Source>> = SortedMap::new();
     let sources = |address: u64| {
         let (mut frames, mut sources) = (context.find_frames(address).skip_all_loads().ok()?, Vec::new());
         while let Ok(Some(frame)) = frames.next() {

@@ -6,7 +6,7 @@ use nix::fcntl::{AT_FDCWD, OFlag, open};
 use nix::mount::{MsFlags, mount};
 use nix::sys::stat::Mode;
 use nix::unistd::{chdir, getegid, geteuid, mkdir, sethostname, symlinkat, write};
-use std::collections::BTreeSet;
+use splitbrain_core::node::SortedSet;
 use std::ffi::CString;
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -156,7 +156,7 @@ fn report() -> [Step; 4] {
 /// replaces each folder on the way.
 fn mounted(mounts: &[Mount]) -> Vec<Step> {
     let copy = |path: &Path| Path::new("mounts").join(path.strip_prefix("/").unwrap_or(path));
-    let folders: BTreeSet<&Path> = mounts.iter().flat_map(|mount| mount.place.ancestors().skip(1)).collect();
+    let folders: SortedSet<&Path> = mounts.iter().flat_map(|mount| mount.place.ancestors().skip(1)).collect();
     let is_untouched = |entry: &Path| !mounts.iter().any(|mount| mount.place.starts_with(entry));
 
     let mut steps = Vec::new();
@@ -183,7 +183,8 @@ fn show(path: &Path, place: CString) -> [Step; 2] {
 
 /// Returns the steps that put the entries of a folder of the host into a staged one.
 fn mirror(folder: &Path, copy: &Path, is_kept: impl Fn(&Path) -> bool) -> Vec<Step> {
-    let names: BTreeSet<_> = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.file_name()).collect();
+    let names: SortedSet<_> =
+        folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.file_name()).collect();
     let mut steps = Vec::new();
     for name in names.into_iter().filter(|name| is_kept(&folder.join(name))) {
         let (path, place) = (folder.join(&name), staged(copy.join(&name)));
@@ -203,8 +204,8 @@ fn mirror(folder: &Path, copy: &Path, is_kept: impl Fn(&Path) -> bool) -> Vec<St
 }
 
 /// Returns the entries of the host's private folders that contain a visible path. Sockets never stay.
-pub(super) fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
-    let mut kept = BTreeSet::new();
+pub(super) fn kept(visible: &[PathBuf]) -> SortedSet<PathBuf> {
+    let mut kept = SortedSet::new();
     for path in visible.iter().flat_map(|path| [Some(path.clone()), path.canonicalize().ok()]).flatten() {
         let is_entry = |entry: &&Path| PRIVATE.iter().any(|folder| entry.parent() == Some(Path::new(folder)));
         let entry = path.ancestors().find(is_entry).filter(|entry| entry.file_name().is_some());

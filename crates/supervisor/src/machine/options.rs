@@ -3,7 +3,7 @@
 use crate::cpu::Cpu;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::unistd::{getegid, geteuid};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ pub struct Command {
     /// Its arguments.
     pub arguments: Vec<OsString>,
     /// Its whole environment.
-    pub environment: BTreeMap<OsString, OsString>,
+    pub environment: SortedMap<OsString, OsString>,
 }
 
 /// The programs of a machine and their surroundings.

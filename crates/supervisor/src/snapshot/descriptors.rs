@@ -13,8 +13,7 @@ use nix::libc::{self, AF_UNIX, O_ACCMODE, O_CLOEXEC, S_IFCHR, S_IFDIR, S_IFIFO, 
 use nix::poll::PollFlags;
 use nix::sys::socket::{UnixAddr, getpeername, getsockname, getsockopt, sockopt};
 use nix::sys::stat::{fstat, major};
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use splitbrain_core::node::{Entry, SortedMap};
 use std::fs::{read_dir, read_link, read_to_string};
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};
@@ -25,7 +24,7 @@ const MEMORY_DEVICES: u64 = 1;
 
 pub struct OpenFiles {
     /// By their numbers.
-    all: BTreeMap<u64, Open>,
+    all: SortedMap<u64, Open>,
     identities: Vec<Identity>,
 }
 
@@ -174,7 +173,7 @@ impl Seen {
         let is_open = |it: &&Seen| {
             it.status.st_mode & S_IFMT == S_IFSOCK && !it.is_stand_in && !it.events.contains(PollFlags::POLLHUP)
         };
-        let sockets = BTreeMap::from_iter(all.iter().rev().filter(is_open).map(|it| (it.status.st_ino, it.number)));
+        let sockets = SortedMap::from_iter(all.iter().rev().filter(is_open).map(|it| (it.status.st_ino, it.number)));
         let rank = sockets.range(..self.status.st_ino).count();
         let peer = sockets.iter().nth(rank ^ 1).filter(|(inode, _)| inode.abs_diff(self.status.st_ino) == 1);
         let (_, peer) = peer.ok_or_else(|| unsupported("a Unix socket whose peer is unknown"))?;
@@ -224,7 +223,7 @@ impl OpenFiles {
         let lifted = |low| lift(low).and_then(|high| thread.inject(libc::SYS_close, [low]).and(Ok(high)));
         let standard = [lifted(0)?, lifted(1)?, lifted(2)?];
 
-        let (mut ends, mut waiting) = (BTreeMap::new(), Vec::new());
+        let (mut ends, mut waiting) = (SortedMap::new(), Vec::new());
         for Open { source, flags, .. } in self.all.values() {
             waiting.push(match *source {
                 Source::Standard(number) => standard[number as usize],
@@ -247,7 +246,7 @@ impl OpenFiles {
     }
 
     /// Sets their flags, locks and interests, once the stand-ins are connected. Returns the new identity of each file.
-    pub fn complete(&self, thread: AtCall, program: &Program) -> io::Result<BTreeMap<Identity, Identity>> {
+    pub fn complete(&self, thread: AtCall, program: &Program) -> io::Result<SortedMap<Identity, Identity>> {
         let descriptors: &Descriptors = &program.tasks.processes[0].descriptors;
         for (number, Open { source, flags, locks, .. }) in &self.all {
             if flags & libc::O_PATH == 0 {

@@ -6,7 +6,7 @@ use super::{require, unsupported};
 use crate::journal::data_within;
 use crate::machine::{Machine, PRIVATE_ROOT, WORKING_DIRECTORY};
 use nix::libc::{S_IFDIR, S_IFLNK, S_IFMT, S_IFREG};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 use std::fs::{self, File, Permissions};
 use std::io;
 use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt};
@@ -20,7 +20,7 @@ const PIECE_MAX: usize = 1 << 20;
 pub struct Tree {
     root: &'static str,
     entries: Vec<Entry>,
-    contents: BTreeMap<u64, Content>,
+    contents: SortedMap<u64, Content>,
     /// The last inode that has been created, even if it has gone.
     last: u64,
 }
@@ -112,7 +112,7 @@ impl Tree {
     pub fn all(machine: &Machine, store: &mut Store) -> io::Result<Vec<Tree>> {
         let roots = [(WORKING_DIRECTORY, machine.devices.data), (PRIVATE_ROOT, machine.devices.private)];
         let tree = |(root, device)| {
-            let (entries, mut contents) = (entries(&machine.path(root))?, BTreeMap::new());
+            let (entries, mut contents) = (entries(&machine.path(root))?, SortedMap::new());
             for entry in &entries {
                 contents.insert(entry.inode, Content::of(&machine.path(root).join(&entry.path), entry, store)?);
             }

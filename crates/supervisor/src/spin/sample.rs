@@ -6,9 +6,8 @@ use crate::watchdog::Look;
 use nix::libc::{self, SIGTRAP, WSTOPSIG, user_regs_struct};
 use nix::sys::ptrace::{self, regset::NT_PRFPREG};
 use nix::unistd::Pid;
-use splitbrain_core::node::Digest;
+use splitbrain_core::node::{Digest, SortedMap};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 /// The rounds that a loop must repeat exactly. A counter in memory changes the parity flag within four.
 const ROUNDS: usize = 8;
@@ -114,7 +113,7 @@ impl Sample {
     /// Returns the lowest instruction that repeats in the outermost function of the loop. Inner functions have other
     /// callers too.
     pub fn head(&self) -> Option<u64> {
-        let mut counts = BTreeMap::new();
+        let mut counts = SortedMap::new();
         for state in &self.states {
             *counts.entry((Reverse(state.stack), state.address)).or_insert(0) += 1;
         }

@@ -6,12 +6,12 @@ use super::in_millis;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;
 use serde::{Deserialize, Serialize};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::failpoints::{Landmark, Milestone, ObservedCall};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId};
-use splitbrain_core::node::{Nanos, Stream};
+use splitbrain_core::node::{Nanos, SortedMap, Stream};
 use splitbrain_engine::observe::requests::Outcome;
 use splitbrain_scenario::{Observations, Runnable};
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The number of later calls that still belong to what a place has begun.
@@ -56,7 +56,7 @@ pub struct Calls<'a> {
 impl<'a> Calls<'a> {
     pub fn of(job: &Job, drawn: &dyn Runnable, Observations { requests, places, .. }: &'a Observations) -> Self {
         let mut operations = Vec::from_iter(requests.rows.iter().map(|request| (request.arrival, request.kind)));
-        operations.sort_unstable();
+        operations.compact_sort();
 
         let first_answer = requests.counted().find(|request| request.outcome == Outcome::Ok).map(|request| request.end);
         let acknowledgements = places.landmarks.iter().filter(|landmark| landmark.event == Milestone::Acknowledges);
@@ -96,8 +96,8 @@ impl<'a> Calls<'a> {
     }
 
     /// Returns the indexes of the calls that meet a condition.
-    pub fn by_place(&self, counts: impl Fn(&ObservedCall) -> bool) -> BTreeMap<PlaceId, Vec<usize>> {
-        let mut by_place: BTreeMap<PlaceId, Vec<usize>> = BTreeMap::new();
+    pub fn by_place(&self, counts: impl Fn(&ObservedCall) -> bool) -> SortedMap<PlaceId, Vec<usize>> {
+        let mut by_place: SortedMap<PlaceId, Vec<usize>> = SortedMap::new();
         for (index, call) in self.all.iter().enumerate().filter(|(_, call)| counts(call)) {
             by_place.entry(call.place.id).or_default().push(index);
         }
@@ -116,7 +116,7 @@ impl<'a> Calls<'a> {
     pub fn pace(&self) -> Option<Nanos> {
         let writes = Vec::from_iter(self.landmarks.iter().filter(|it| it.event == Milestone::Acknowledges));
         let mut gaps = Vec::from_iter(writes.windows(2).map(|pair| pair[1].time.saturating_sub(pair[0].time)));
-        gaps.sort_unstable();
+        gaps.compact_sort();
         gaps.get(gaps.len() / 2).copied()
     }
 
@@ -125,7 +125,7 @@ impl<'a> Calls<'a> {
         let highest = indexes.iter().map(|index| self.stakes[*index]).max();
         let best = indexes.iter().filter(|index| Some(self.stakes[**index]) == highest);
 
-        let mut by_circumstances: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        let mut by_circumstances: SortedMap<_, Vec<usize>> = SortedMap::new();
         best.for_each(|index| by_circumstances.entry(self.circumstances(*index)).or_default().push(*index));
         let alike = pick(&Vec::from_iter(by_circumstances.values()), draws);
         pick(alike, draws)
@@ -209,7 +209,7 @@ impl<'a> Calls<'a> {
 
 /// `writes` has the times of the acknowledgements, in their order.
 fn stakes(calls: &[ObservedCall], writes: &[Nanos]) -> Vec<Stake> {
-    let mut first_changes = BTreeMap::new();
+    let mut first_changes = SortedMap::new();
     let stake = |call: &ObservedCall| {
         let file = (call.node, call.object);
         if Class::of(call.place.call).changes_disk() {

@@ -9,9 +9,10 @@ use super::steps::Step;
 use crate::hunt::PlaceCount;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::{pick, rarity, weighted_index};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::places::PlaceId;
-use splitbrain_core::node::{Nanos, Stream};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The number of recent runs that each place remembers.
@@ -27,9 +28,9 @@ const SHARES: [Class; 16] = {
 
 #[derive(Default)]
 pub struct Corpus {
-    places: BTreeMap<PlaceId, PlaceState>,
+    places: SortedMap<PlaceId, PlaceState>,
     /// The places at which a failpoint has struck.
-    injected: BTreeSet<PlaceId>,
+    injected: SortedSet<PlaceId>,
     branches: u64,
     crash_states: u64,
 }
@@ -41,7 +42,7 @@ struct PlaceState {
     /// The number of branches for it. They take its faults in turn.
     tries: usize,
     /// The same for each operation and action that has preceded the call.
-    tries_after: BTreeMap<String, u64>,
+    tries_after: SortedMap<String, u64>,
     /// Some runs that reach it, with the newest first.
     entries: VecDeque<Entry>,
     /// That of all entries.
@@ -152,7 +153,7 @@ impl Corpus {
     /// Describes the places at which no failpoint has struck, with those that change the disk first.
     pub fn never_hit(&self) -> Vec<String> {
         let mut missed = Vec::from_iter(self.places.iter().filter(|(place, _)| !self.injected.contains(place)));
-        missed.sort_by_key(|(_, state)| {
+        missed.compact_sort_by_key(|(_, state)| {
             let changes_disk = state.entries.front().is_some_and(|it| Class::of(it.points.own.call).changes_disk());
             (state.entries.is_empty(), !changes_disk, state.stake == Stake::Nothing, state.summary.runs)
         });
@@ -164,7 +165,7 @@ impl Corpus {
         missed.into_iter().map(line).collect()
     }
 
-    pub fn acquaintances(&self) -> BTreeMap<PlaceId, Acquaintance> {
+    pub fn acquaintances(&self) -> SortedMap<PlaceId, Acquaintance> {
         self.places.iter().map(|(place, state)| (*place, state.summary)).collect()
     }
 

@@ -9,8 +9,7 @@ use crate::hunt::job::Job;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{FailpointAction, Observed, Strike, has_callers};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId, matches_pattern};
-use splitbrain_core::node::{Nanos, NodeId, Stream};
-use std::collections::BTreeMap;
+use splitbrain_core::node::{Nanos, NodeId, SortedMap, Stream};
 
 /// A run with this many injections gets no further one. Few failures need more: see `steps`.
 const DEPTH_MAX: usize = 3;
@@ -124,7 +123,7 @@ impl Coverage {
     pub(super) fn of(
         job: &Job,
         (calls, Observed { strikes, .. }): (&Calls, &Observed),
-        known: &BTreeMap<PlaceId, Acquaintance>,
+        known: &SortedMap<PlaceId, Acquaintance>,
         draws: &mut Stream,
     ) -> Coverage {
         let mut places = Vec::new();

@@ -11,9 +11,9 @@ use super::coverage::InjectionPoint;
 use crate::hunt::strategy::{pick, rarity};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::Stream;
 use splitbrain_core::node::failpoints::{Observed, Restart, Side};
 use splitbrain_core::node::places::{CallKind, PlaceId};
+use splitbrain_core::node::{SortedMap, Stream};
 use std::collections::BTreeMap;
 
 /// The first states of each place: that of a kill, and the `choice`s of a power failure that keep only data, only
@@ -75,7 +75,7 @@ impl Candidate {
     }
 }
 
-fn candidates(calls: &Calls, known: &BTreeMap<PlaceId, Acquaintance>, draws: &mut Stream) -> Vec<Candidate> {
+fn candidates(calls: &Calls, known: &SortedMap<PlaceId, Acquaintance>, draws: &mut Stream) -> Vec<Candidate> {
     let mut all = Vec::new();
     for (place, indexes) in calls.by_place(|call| Class::of(call.place.call).changes_disk() && calls.is_in_time(call)) {
         let call = calls.choose(&indexes, draws);
@@ -99,7 +99,7 @@ fn candidates(calls: &Calls, known: &BTreeMap<PlaceId, Acquaintance>, draws: &mu
 /// Tries the most promising states of a run, until their share of the work is used up.
 pub fn try_some(
     (calls, Observed { disks, work, .. }): (&Calls, &Observed),
-    known: &BTreeMap<PlaceId, Acquaintance>,
+    known: &SortedMap<PlaceId, Acquaintance>,
     is_durable: bool,
     draws: &mut Stream,
 ) -> Restarts {

@@ -9,10 +9,10 @@ use crate::node::Server;
 use crate::node::service::SavedService;
 use crate::node::shared::Shared;
 use splitbrain_core::node::monitor::Monitor;
-use splitbrain_core::node::{Context, Digest, Nanos, NodeId, Purpose, Stream};
+use splitbrain_core::node::{Context, Digest, Nanos, NodeId, Purpose, SortedSet, Stream};
 use splitbrain_host::syncs::Syncs;
 use splitbrain_kernel::network::Network;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::io;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -47,7 +47,7 @@ struct SavedCluster {
 struct SavedServer {
     network: Network,
     service: SavedService,
-    asserted: BTreeSet<u64>,
+    asserted: SortedSet<u64>,
     due: Option<Nanos>,
     syncs: Syncs,
 }
