@@ -1,7 +1,7 @@
 //! The lines that a program prints, and the excerpt of its log in a report.
 
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::places::CAUSES;
+use splitbrain_core::node::places::{CAUSES, Exception};
 use splitbrain_core::spec::escape::QUOTE;
 use std::collections::VecDeque;
 
@@ -11,8 +11,12 @@ const KEPT: usize = 2000;
 const WIDTH: usize = 300;
 /// The maximum number of lines in a report.
 const QUOTED: usize = 12;
+/// The numbers of first and last lines that it always has.
+const OPENING: usize = 4;
+const ENDING: usize = 3;
 /// Lines with shorter pauses between them belong to one event.
 const BURST_GAP: Nanos = Nanos::from_millis(50);
+
 /// Splits the bytes of a stream into lines.
 #[derive(Clone, Default)]
 pub struct Lines(Vec<u8>);
@@ -64,8 +68,15 @@ impl Log {
         let first_with =
             |words: &&[&str]| lines.iter().position(|line| words.iter().any(|word| line.to_lowercase().contains(word)));
         lines.drain(..CAUSES.iter().find_map(first_with).unwrap_or(lines.len().saturating_sub(QUOTED)));
+
+        // Java prints the root cause between two stacks.
+        let middle = |lines: &[&str]| QUOTED - ENDING - 1..lines.len().saturating_sub(ENDING);
+        let is_hidden = |root: &Exception| lines.len() > QUOTED && middle(&lines).contains(&root.line);
+        if let Some(Exception { line, .. }) = Exception::last(&lines).filter(is_hidden) {
+            lines.splice(OPENING..line, ["…"]);
+        }
         if lines.len() > QUOTED {
-            lines.splice(QUOTED - 4..lines.len() - 3, ["…"]);
+            lines.splice(middle(&lines), ["…"]);
         }
         lines.into_iter().flat_map(|line| [QUOTE.to_owned(), short(line)]).collect()
     }
@@ -100,5 +111,20 @@ mod tests {
         let text = log.quotation();
         let lines: Vec<&str> = text.split(QUOTE).skip(1).collect();
         assert_eq!((lines[0], lines[11], lines.len()), ("PANIC: no checkpoint", "frame 49", 12));
+    }
+
+    #[test]
+    fn the_root_cause_is_quoted_wherever_it_stands() {
+        for (before, after) in (0..20).flat_map(|before| (0..20).map(move |after| (before, after))) {
+            let (root, frame) = ("Caused by: java.io.EOFException", "at a.B.throwError(B.java:1)");
+            let mut log = Log::default();
+            let all = [vec!["ERROR cannot load"], vec![frame; before], vec![root], vec![frame; after], vec!["exiting"]];
+            all.concat().into_iter().for_each(|line| log.note(Nanos::ZERO, line.to_owned()));
+
+            let text = log.quotation();
+            let lines: Vec<&str> = text.split(QUOTE).skip(1).collect();
+            assert!(lines.len() <= QUOTED && lines.contains(&root), "{text}");
+            assert_eq!((lines[0], lines[lines.len() - 1]), ("ERROR cannot load", "exiting"));
+        }
     }
 }

@@ -110,6 +110,32 @@ impl fmt::Display for Place {
 /// The words that mark a decisive line of a log, with the strongest first.
 pub const CAUSES: [&[&str]; 2] = [&["panic", "fatal", "traceback", "assertion"], &["error", "exception"]];
 
+/// An exception in a log, as Java, Python and JavaScript print it.
+pub struct Exception<'l> {
+    /// Without its package.
+    pub class: &'l str,
+    pub message: &'l str,
+    /// The index of its line.
+    pub line: usize,
+}
+
+impl<'l> Exception<'l> {
+    /// Returns the last one. A program has survived the earlier ones, or has wrapped this one in them.
+    pub fn last(lines: &[&'l str]) -> Option<Exception<'l>> {
+        lines.iter().enumerate().rev().find_map(|(line, text)| {
+            let ends = text.match_indices(": ").map(|(end, _)| end).chain([text.len()]);
+            let at =
+                |end: usize| {
+                    let class = text[..end].rsplit([' ', '.']).next()?;
+                    let is_class = ["Exception", "Error"].iter().any(|kind| class != *kind && class.ends_with(kind));
+                    (is_class && class.chars().all(|letter| letter.is_alphanumeric() || letter == '$'))
+                        .then(|| Exception { class, message: &text[end..], line })
+                };
+            ends.filter_map(at).last()
+        })
+    }
+}
+
 /// Returns whether a text looks like a word, and not like a number or a generated name.
 fn is_word(text: &str) -> bool {
     let capitals = text.chars().skip(1).filter(|letter| letter.is_uppercase()).count();

@@ -1,6 +1,6 @@
 //! Decides whether two runs fail for the same reason.
 
-use splitbrain_core::node::places::{CAUSES, form_of_line};
+use splitbrain_core::node::places::{CAUSES, Exception, form_of_line};
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_scenario::{Expect, broken_bounds};
@@ -20,6 +20,8 @@ impl Reason {
     pub fn new(check: &str, evidence: &str) -> Self {
         let form = match check {
             STALLED => form_of_stall(evidence),
+            // The log of a flood is cut off at any line.
+            KEEPS_RUNNING if form(evidence).contains(FLOODS) => form(evidence),
             // All panics of a server have the same exit code.
             KEEPS_RUNNING => form(evidence) + &form_of_cause(evidence),
             _ => form(evidence),
@@ -76,11 +78,16 @@ impl Reason {
 
 const STALLED: &str = "stalled";
 const KEEPS_RUNNING: &str = "keeps-running";
+const FLOODS: &str = "floods its output";
 const NOT_READY: &str = "is not ready: it";
 
 /// Returns the words of the quoted lines that say why a program has ended.
 fn form_of_cause(evidence: &str) -> String {
     let quoted: Vec<&str> = evidence.split(QUOTE).skip(1).collect();
+    if let Some(Exception { class, message, .. }) = Exception::last(&quoted) {
+        return format!(": {class}: {}", form_of_line(message));
+    }
+
     let names_a_cause = |line: &str| CAUSES.concat().iter().any(|word| line.to_lowercase().contains(word));
     match quoted[..] {
         // After such a heading, Rust has its message in the next line, and Python in the last.
@@ -119,7 +126,35 @@ fn form(evidence: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::form;
+    use super::*;
+
+    fn exit(lines: &[&str]) -> Reason {
+        Reason::of_exit(&format!("n3 exits with code 1; its log ends with:{QUOTE}{}", lines.join(QUOTE)))
+    }
+
+    #[test]
+    fn the_root_exception_tells_exits_apart_and_earlier_errors_do_not() {
+        let (heading, frame, end) = ("ERROR Peer - Unable to load", "at a.B.c(B.java:3)", "ERROR Exiting with code 1");
+        let empty = exit(&[heading, "java.io.EOFException", frame, end]);
+        assert_eq!(exit(&["ERROR Tree - Digest mismatch", heading, "java.io.EOFException", frame, end]), empty);
+        assert_eq!(exit(&["java.net.ConnectException: refused", "Caused by: java.io.EOFException", end]), empty);
+        assert_eq!(exit(&[heading, "java.lang.RuntimeException: java.io.EOFException", end]), empty);
+
+        let old = |epoch| exit(&[heading, &format!("java.io.IOException: The epoch, {epoch}, is old"), frame, end]);
+        assert_eq!(old(1), old(7));
+        assert_ne!(old(1), empty);
+        assert_ne!(old(1), exit(&[heading, "java.io.IOException: No snapshot found", frame, end]));
+
+        let python = |last| exit(&["Traceback (most recent call last):", "File \"s.py\", line 3, in load", last]);
+        assert_ne!(python("KeyError: 3"), python("IndexError: 3"));
+        assert_ne!(python("store.Corrupt: bad header"), python("store.Corrupt: bad record"));
+    }
+
+    #[test]
+    fn a_flood_is_the_same_wherever_it_is_cut_off() {
+        let flood = |last| Reason::of_exit(&format!("n1 {FLOODS} with 16 MiB; its log ends with:{QUOTE}{last}"));
+        assert_eq!(flood("java.lang.RuntimeException: again"), flood("Caused by: java.io.EOFException"));
+    }
 
     #[test]
     fn names_and_details_do_not_matter() {
