@@ -1,4 +1,4 @@
-//! What the hunt for servers covers, and how it starts programs. The servers are `servers/ledger.c` and `register.c`.
+//! What the hunt for servers covers, and how it starts programs. The servers are in `servers`.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use super::failpoints_of_servers::register;
@@ -13,9 +13,23 @@ fn ledger(name: &str, mistakes: &str, mut changes: Value) -> Project {
     changes["disk"]["sync"] = json!("1ms");
     let project = register(&format!("ledger {name}"), "", changes);
 
-    std::fs::write(project.0.join("ledger.c"), include_str!("servers/ledger.c")).unwrap();
     std::fs::write(project.0.join("chatty.py"), include_str!("servers/chatty.py")).unwrap();
-    let flags = ["-O1", "-Wall", "-Wextra", "-Werror", "-o", "ledger", "ledger.c"];
+    compiled(project, "ledger", include_str!("servers/ledger.c"))
+}
+
+fn quorum(name: &str, mistake: &str) -> Project {
+    let config = json!({
+        "command": format!("./quorum {mistake}"), "driver": "./quorum driver", "ready": { "log": "ready" },
+    });
+    let workload = json!({ "clients": 3, "keys": 8, "think": "200ms" });
+    let project =
+        register(&format!("quorum {name}"), "", json!({ "nodes": 3, "config": config, "workload": workload }));
+    compiled(project, "quorum", include_str!("servers/quorum.c"))
+}
+
+fn compiled(project: Project, name: &str, source: &str) -> Project {
+    std::fs::write(project.0.join("main.c"), source).unwrap();
+    let flags = ["-O1", "-Wall", "-Wextra", "-Werror", "-o", name, "main.c"];
     assert!(Command::new("cc").args(flags).current_dir(&project.0).status().unwrap().success());
     project
 }
@@ -42,6 +56,7 @@ fn repeat_cold(project: &Project, records: &[Value]) {
         sets.extend(["run.after_faults=0s", "run.survivors=all"].map(str::to_owned));
         sets.extend(edit["faults"].as_array().unwrap().iter().map(|fault| format!("faults+={fault}")));
         sets.extend(edit["reads_first"].as_bool().map(|value| format!("config.reads_first={value}")));
+        sets.extend(edit["reads_from"].as_str().map(|value| format!("config.reads_from={value}")));
         sets.extend(job["boot_seed"].as_u64().map(|value| format!("config.boot_seed={value}")));
         project.expect(
             &format!("run s.json --seed {seed} --swarm --only-plan calm --set {}", sets.join(" --set ")),
@@ -61,6 +76,32 @@ fn a_last_write_covers_a_loss_unless_clients_read_first() {
     let project = ledger("covered", "rewrites-in-place", changes);
     project.expect("run s.json", 0, "verdict    pass");
     project.expect("run s.json --set config.reads_first=true", 1, "linearizable");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn clients_can_read_first_while_the_faults_last() {
+    let failpoint = json!({ "does": "kill", "call": "resize", "side": "after", "for": "1ms" });
+    let workload = json!({ "mix": { "put": 1 }, "operations": 9, "think": "500ms" });
+    let changes = json!({ "faults": [{ "failpoint": failpoint }], "workload": workload });
+    let project = ledger("covered early", "rewrites-in-place", changes);
+    let run = |time: &str| format!("run s.json --set config.reads_from={time}");
+
+    // The fifth write loses all data.
+    project.expect("run s.json --set config.reads_first=true", 0, "verdict    pass");
+    project.expect(&run("2400ms"), 1, "linearizable");
+    project.expect(&run("3500ms"), 0, "verdict    pass");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_loss_on_one_replica_shows_in_the_majority_that_depends_on_it() {
+    let project = quorum("loses", "ignores-failed-write");
+    let report = project.expect("hunt s.json --no-shrink --seeds 0..600", 1, "error before write versions");
+    assert!(report.contains("violated linearizable") && report.contains("config.reads_from="), "{report}");
+
+    let report = json_of(&quorum("sound", ""), "hunt s.json --seeds 0..150", 0);
+    assert_eq!(report["places"]["pairs_tried"], report["places"]["pairs"], "{report}");
 }
 
 #[test]

@@ -6,7 +6,7 @@
 use super::failpoints::SharedFailpoints;
 use super::monitor::Monitor;
 use super::order::Order;
-use super::{NodeId, RequestId};
+use super::{Nanos, NodeId, RequestId};
 use std::any::Any;
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
@@ -78,6 +78,8 @@ pub struct Abilities {
     pub runs_commands: bool,
     /// Whether a client that settles may have to read before the write that shows that the cluster works.
     pub reads_first: bool,
+    /// The time from which all clients do that, if it is before the end of the faults.
+    pub reads_from: Option<Nanos>,
     /// The checks of the family that mean nothing for this workload.
     pub unused_checks: Vec<&'static str>,
     pub actions: Vec<NamedAction>,

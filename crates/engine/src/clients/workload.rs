@@ -70,8 +70,9 @@ pub(crate) struct Clients {
     weights: Vec<u64>,
     /// The weights for the fresh operations that must complete after the faults.
     fresh_weights: Vec<u64>,
-    /// Whether the family may put reads before them.
+    /// Whether the family may put reads before them, and from when on it does that for the others.
     pub reads_first: bool,
+    pub reads_from: Option<Nanos>,
     /// For each operation in the family's table, whether it needs more than one node to complete.
     proving: Vec<bool>,
     /// Whether the workload contains operations that measure progress. If it contains none, all operations do.
@@ -157,6 +158,7 @@ impl Clients {
             weights,
             fresh_weights,
             reads_first: false,
+            reads_from: None,
             proving: family.operations.iter().map(proves).collect(),
             has_progress,
             retries: family.retries,
@@ -223,10 +225,11 @@ impl Clients {
         let word = draws.next_word();
         let weights = if self.settled_from.is_none() { &self.weights } else { &self.fresh_weights };
         let kind = pick(weights, word);
-        let op = self.final_read.unwrap_or_else(|| match self.settled_from {
-            None => self.operations.draw(kind, id, &mut draws),
-            Some(_) => self.operations.draw_fresh(kind, id, &mut draws),
-        });
+        let op =
+            self.final_read.unwrap_or_else(|| match self.settled_from.or(self.reads_from.filter(|at| *at <= now)) {
+                None => self.operations.draw(kind, id, &mut draws),
+                Some(_) => self.operations.draw_fresh(kind, id, &mut draws),
+            });
         let kind = self.drawn_kind(self.replaced_kind(kind, op).unwrap_or(kind));
         let name = if self.final_read.is_some() { FINAL_READ } else { kind.name };
         self.open(id, op, Kind { name, ..kind }, now)

@@ -273,7 +273,7 @@ fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, h
     let (members, draws) = (setup.nodes - harness.helpers, setup.draws(Draw::is_of_clients));
     let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, draws);
     clients.enter_at(&harness.abilities.entry_nodes);
-    clients.reads_first = harness.abilities.reads_first;
+    (clients.reads_first, clients.reads_from) = (harness.abilities.reads_first, harness.abilities.reads_from);
     clients.start_nearby(&setup.client_zones);
     if harness.has_local_clients {
         clients.make_local();

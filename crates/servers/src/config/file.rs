@@ -128,6 +128,9 @@ with_server! {
         /// cannot cover a loss.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub reads_first: bool,
+        /// The time from which they do that, even while the faults last.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub reads_from: Option<Nanos>,
         /// The time within which the driver answers every request by itself, if necessary with `unknown`. It is not
         /// replaced before that, even if its client has given up.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -23,7 +23,7 @@ pub struct Load {
     supported: Vec<String>,
 
     reads_first: bool,
-    /// The keys that have been read since the clients have begun to settle.
+    /// The keys that have been read since the clients have begun to read first.
     reread: Option<SortedSet<Key>>,
 
     ttl: Nanos,
@@ -143,7 +143,7 @@ fn keys_of(call: &Call) -> Vec<Key> {
 }
 
 impl Load {
-    /// Returns the read that must come before an operation of a client that settles.
+    /// Returns the read that must come before an operation.
     fn read_before(&mut self, call: &Call) -> Option<Call> {
         let reread = self.reread.get_or_insert_default();
         let key = keys_of(call).into_iter().find(|key| !reread.contains(key))?;

@@ -32,7 +32,7 @@ impl Settings {
             workload: config.workload(),
             isolation: config.isolation.clone(),
             operations: config.operations.clone(),
-            reads_first: config.reads_first,
+            reads_first: config.reads_first || config.reads_from.is_some(),
             ttl: config.ttl,
             may_lose: config.may_lose,
             convergence: config.convergence,

@@ -121,13 +121,15 @@ impl Protocol for Server {
 
 fn abilities(config: &Config, nodes: u32) -> Abilities {
     let workload = config.workload();
+    let replaces_values = [Workload::KeyValue, Workload::RwRegister].contains(&workload);
     let mut abilities = Abilities {
         operations: Some(workload.operations()),
         runs_commands: workload == Workload::Tests,
         trusts_clocks: workload == Workload::Lock,
         is_durable: config.durable,
         has_setup: config.has_setup(),
-        reads_first: config.reads_first && [Workload::KeyValue, Workload::RwRegister].contains(&workload),
+        reads_first: replaces_values && (config.reads_first || config.reads_from.is_some()),
+        reads_from: config.reads_from.filter(|_| replaces_values),
         ..Abilities::default()
     };
     abilities.warnings.extend(config.is_unattended().then(|| UNATTENDED.to_owned()));

@@ -51,9 +51,14 @@ impl Clients {
         (op, Kind { index, name: self.named_kind(op).map_or("scripted", |named| self.names[named]) })
     }
 
-    /// A generator draws a write instead of a read if there is nothing to read yet. Returns the kind of that write.
+    /// A generator draws a write instead of a read if there is nothing to read yet, and a read instead of a write that
+    /// must wait for one. Returns the kind of what it has drawn.
     pub(super) fn replaced_kind(&self, asked: usize, op: OpId) -> Option<usize> {
-        if self.proving[asked] || self.operations.reads_only(op) { None } else { self.named_kind(op) }
+        let is_replaced = match self.operations.reads_only(op) {
+            true => self.reads_from.is_some() && self.settled_from.is_none(),
+            false => !self.proving[asked],
+        };
+        if is_replaced { self.named_kind(op) } else { None }
     }
 
     /// Operations are written with their name first, unless they consist of several steps.

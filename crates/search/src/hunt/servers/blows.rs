@@ -23,7 +23,7 @@ pub struct Blow {
     pub spot: Spot,
     /// The `choice` of a power failure in its first try.
     pub disk: u32,
-    /// Whether the power fails as soon as a write has succeeded despite an error, before clients can overwrite it.
+    /// Whether the power fails as soon as a write has succeeded despite an error, before anybody can cover its loss.
     pub is_prompt: bool,
 }
 
@@ -50,6 +50,8 @@ const fn loss(action: FailpointAction, spot: Spot, disk: u32) -> Blow {
     Blow { action, spot, disk, is_prompt: false }
 }
 
+const PROMPT_ERROR: Blow = Blow { is_prompt: true, ..blow(Error, Before) };
+
 const AT_METADATA: &[Blow] = &[
     blow(Kill, After),
     loss(Crash, BeforeNextSync, KEEPS_DATA),
@@ -64,10 +66,11 @@ const AT_SYNC: &[Blow] = &[
     blow(Stall, Before),
     blow(Error, Before),
     loss(Crash, Before, KEEPS_ALL_BUT_ONE),
-    Blow { is_prompt: true, ..blow(Error, Before) },
+    PROMPT_ERROR,
     loss(CrashAll, Before, KEEPS_NOTHING),
 ];
-const AT_WRITE: &[Blow] = &[blow(Error, Before), blow(Stall, Before), blow(Kill, After), blow(Crash, Later)];
+const AT_WRITE: &[Blow] =
+    &[blow(Error, Before), blow(Stall, Before), blow(Kill, After), blow(Crash, Later), PROMPT_ERROR];
 const AT_READ: &[Blow] = &[blow(Error, Before)];
 /// A line of the log or a packet announces a new state, which a pause outdates.
 const AT_OUTPUT: &[Blow] =

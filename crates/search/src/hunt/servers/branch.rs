@@ -85,22 +85,18 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
 
     // Healthy peers would repair the damage, and clients would soon overwrite it.
     let strikes_one = matches!(strike.action, Kill | Crash | Error);
-    let needs_majority = strikes_one && cluster.nodes >= 3 && pick(&[true, true, false], draws);
-    let reads_at_once =
-        !needs_majority && (target.is_first_try || target.blow.is_prompt || pick(&[true, false], draws));
+    let is_prompt = target.blow.is_prompt;
+    let needs_majority = strikes_one && cluster.nodes >= 3 && (is_prompt || pick(&[true, true, false], draws));
+    let reads_at_once = !needs_majority && (target.is_first_try || is_prompt || pick(&[true, false], draws));
 
     let (length, restart) = match strike.action {
         // A write that begins during the outage would come before the final reads.
         Kill | Crash | CrashAll if reads_at_once => (MILLISECOND, None),
         Kill | Crash | CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
-        Error
-            if let Some(answered) =
-                target.entry.points.answered.filter(|_| target.blow.is_prompt && cluster.is_durable) =>
-        {
-            (
-                Nanos::ZERO,
-                Some(power_failure_after(strike, in_millis(answered) - in_millis(time) + MILLISECOND, cluster)),
-            )
+        Error if let Some(answered) = target.entry.points.answered.filter(|_| is_prompt && cluster.is_durable) => {
+            // Without the nodes that lag, the answer can take longer.
+            let margin = if needs_majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
+            (Nanos::ZERO, Some(power_failure_after(strike, in_millis(answered) - in_millis(time) + margin, cluster)))
         }
         Error => (Nanos::ZERO, Some(after_error(strike, few_writes, cluster, draws))),
         // The other threads may have acknowledged what this one has not done, so it never gets to do it.
@@ -122,16 +118,26 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let back = faults[1..].iter().map(end_of).fold(start + length, Nanos::max);
 
     let restarts = !matches!(strike.action, Stall | Pause) || faults.len() > 1;
+    let mut reads_from = None;
     let end = if needs_majority {
-        let lags_since = pick(&[start.saturating_sub(few_writes), start + MILLISECOND], draws);
-        faults.extend(majority_with(node, target.entry.points.leader, lags_since..back, cluster, draws));
+        let lag = if is_prompt {
+            // The others miss only the write that is struck, so the run still has it at the same time.
+            strike.point.armed_at..back
+        } else {
+            // Either nobody has had the time to repair the node, or it has become a full member again.
+            let since = pick(&[start.saturating_sub(few_writes), start + MILLISECOND], draws);
+            since..back + pick(&[Nanos::ZERO, cluster.timeout + cluster.time(CATCH_UP, draws)], draws)
+        };
+        // An error loses a single write, which the next one would cover.
+        reads_from = (strike.action == Error).then_some(lag.end);
+        faults.extend(majority_with(node, target.entry.points.leader, lag, cluster, draws));
         faults[1..].iter().map(end_of).fold(back, Nanos::max)
     } else if restarts && reads_at_once {
         back + MILLISECOND
     } else {
         back + cluster.aftermath()
     };
-    derived(&target.entry.job, time, faults, end)
+    derived(&target.entry.job, time, faults, reads_from, end)
 }
 
 /// A server may refuse all work after an error, until its administrator restarts it. If it goes on instead, what it
@@ -159,7 +165,7 @@ fn power_failure_after(Strike { point, .. }: Strike, delay: Nanos, cluster: &Clu
 }
 
 /// Returns two cuts, after which the only majority consists of the struck node and of others that have lagged. So the
-/// struck node must lead, and nobody can make up for what it has lost. `lag` ends when it is back.
+/// struck node must lead, and nobody can make up for what it has lost.
 fn majority_with(
     struck: NodeId,
     leader: Option<NodeId>,
@@ -174,12 +180,10 @@ fn majority_with(
     let rest = all_but(&[&followers[..], &[struck]].concat(), cluster.nodes);
     let lagging = declared::Target::of_nodes(followers).expect("three nodes have another follower");
 
-    // Either nobody has had the time to repair it, or it has become a full member again.
-    let swap = lag.end + pick(&[Nanos::ZERO, cluster.timeout + cluster.time(CATCH_UP, draws)], draws);
     let cut = |target| Fault::from(Partition::new(Shape::Isolate(target)));
     [
-        cut(lagging).at(lag.start).lasting((swap.saturating_sub(lag.start)).max(MILLISECOND)),
-        cut(rest).at(swap).lasting(cluster.aftermath() + cluster.timeout),
+        cut(lagging).at(lag.start).lasting(lag.end.saturating_sub(lag.start).max(MILLISECOND)),
+        cut(rest).at(lag.end).lasting(cluster.aftermath() + cluster.timeout),
     ]
 }
 
@@ -188,17 +192,18 @@ pub fn confirming(parent: &Job, alarm: &Alarm) -> Job {
     let action = if alarm.choice.is_some() { Crash } else { Kill };
     let strike = Strike { point: &alarm.point, side: alarm.side, action, disk: alarm.choice.unwrap_or(0) };
     let time = alarm.point.time;
-    derived(parent, time, vec![strike.failpoint(MILLISECOND)], in_millis(strike.latest()) + MILLISECOND * 2)
+    derived(parent, time, vec![strike.failpoint(MILLISECOND)], None, in_millis(strike.latest()) + MILLISECOND * 2)
 }
 
 /// Replaces all faults of a run that begin after the time of a failpoint, which is the first of the new ones.
-fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, length: Nanos) -> Job {
+fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, reads_from: Option<Nanos>, length: Nanos) -> Job {
     let mut faults = parent.mutation.clone().unwrap_or_default().faults;
     faults.retain(|fault| start_of(fault) <= time);
 
     let inherited = faults.len();
     faults.extend(added);
-    let mutation = Mutation { faults, length, steps: Vec::new(), prefix: Some(time), inherited, reads_first: true };
+    let (steps, prefix) = (Vec::new(), Some(time));
+    let mutation = Mutation { faults, length, steps, prefix, inherited, reads_first: true, reads_from };
     Job { mutation: Some(mutation), ..parent.clone() }
 }
 

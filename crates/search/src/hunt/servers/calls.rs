@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::failpoints::{Landmark, Milestone, ObservedCall};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId};
-use splitbrain_core::node::{Nanos, SortedMap, Stream};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap, Stream};
 use splitbrain_engine::observe::requests::Outcome;
 use splitbrain_scenario::{Observations, Runnable};
 use std::ops::Range;
@@ -35,6 +35,8 @@ struct Write {
     /// From its arrival to its end.
     open: Range<Nanos>,
     has_succeeded: bool,
+    /// The node that its client has asked.
+    node: NodeId,
 }
 
 pub struct Calls<'a> {
@@ -77,8 +79,9 @@ impl<'a> Calls<'a> {
 
         let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
         let all_writes = requests.rows.iter().filter(|request| Some(request.kind) != reading);
-        let all_writes =
-            all_writes.map(|it| Write { open: it.arrival..it.end, has_succeeded: it.outcome == Outcome::Ok }).collect();
+        let all_writes = all_writes
+            .map(|it| Write { open: it.arrival..it.end, has_succeeded: it.outcome == Outcome::Ok, node: it.node })
+            .collect();
 
         // A sync may have to wait for another one.
         let sync_max = drawn.scenario().file.disk.sync.max * 2;
@@ -161,7 +164,8 @@ impl<'a> Calls<'a> {
         let following: Vec<usize> = self.following(first).collect();
         let open =
             self.all_writes.iter().filter(|write| write.has_succeeded && write.open.contains(&self.all[first].time));
-        let answered = open.map(|write| &write.open).min_by_key(|open| open.end);
+        let answered = open.min_by_key(|write| write.open.end);
+        let leader = self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node));
         InjectionPoints {
             own: self.point(first),
             sync: self.next_sync(first).map(|index| self.point(index)),
@@ -169,9 +173,9 @@ impl<'a> Calls<'a> {
             stake: self.stakes[first],
             is_busy: indexes.iter().filter(|index| self.has_data(**index)).count() >= (self.writes / 2).max(BUSY_MIN),
             after: self.circumstances(first).join(" "),
-            leader: self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node)),
-            answered: answered.map(|write| write.end),
-            is_sole_write: answered.is_some_and(|write| self.is_sole(write)),
+            leader: leader.or(answered.map(|write| write.node)),
+            answered: answered.map(|write| write.open.end),
+            is_sole_write: answered.is_some_and(|write| self.is_sole(&write.open)),
         }
     }
 

@@ -4,7 +4,8 @@
 use super::blows::{Blow, Class};
 use super::calls::Stake;
 use super::cluster::Cluster;
-use super::coverage::{Coverage, CoveredPlace, InjectionPoints};
+use super::coverage::{Coverage, CoveredPlace, InjectionPoint, InjectionPoints};
+use super::mutation::{end_of, start_of};
 use super::steps::Step;
 use crate::hunt::PlaceCount;
 use crate::hunt::job::Job;
@@ -69,6 +70,15 @@ pub struct Entry {
     pub pace: Option<Nanos>,
 }
 
+impl Entry {
+    /// Further cuts could then leave no majority at all.
+    fn is_during_fault(&self) -> bool {
+        let InjectionPoint { armed_at, time, .. } = self.points.own;
+        let mut faults = self.job.mutation.iter().flat_map(|mutation| &mutation.faults);
+        faults.any(|fault| start_of(fault) <= time && armed_at <= end_of(fault))
+    }
+}
+
 /// The place and the fault of the next branch.
 pub struct Target<'a> {
     pub entry: &'a Entry,
@@ -106,8 +116,9 @@ impl PlaceState {
     fn choose_entry(&mut self, blow: Blow, cluster: &Cluster, draws: &mut Stream) -> &Entry {
         // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
-        let hides_loss =
-            |Entry { points, .. }: &Entry| blow.is_prompt.then_some([points.answered.is_none(), !points.is_sole_write]);
+        let hides_loss = |entry @ Entry { points, .. }: &Entry| {
+            blow.is_prompt.then_some([points.answered.is_none(), entry.is_during_fault(), !points.is_sole_write])
+        };
         let rank = |entry: &Entry| (entry.job.plan != cluster.short, hides_loss(entry), tries(entry));
         let least = self.entries.iter().map(rank).min();
         let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(rank(entry)) == least).collect();

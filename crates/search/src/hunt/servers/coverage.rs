@@ -55,6 +55,7 @@ pub struct InjectionPoints {
     /// The operation and the action that have preceded the call.
     #[serde(default)]
     pub after: String,
+    /// If no node leads, the one that coordinates the write of `answered`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leader: Option<NodeId>,
     /// When the first of the writes that were open at the call has succeeded for its client.

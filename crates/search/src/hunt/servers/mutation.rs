@@ -25,6 +25,9 @@ pub struct Mutation {
     /// Whether its last writes must wait for reads, because they may follow a failpoint at once.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub reads_first: bool,
+    /// The time from which all writes must, because a loss shows only until the faults end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reads_from: Option<Nanos>,
 }
 
 pub fn start_of(fault: &Fault) -> Nanos {
@@ -58,8 +61,9 @@ impl Mutation {
         if file.run.survivors == Survivors::Drawn {
             overrides.push("run.survivors=all".to_owned());
         }
-        if self.reads_first && !file.config.contains_key("reads_first") {
-            overrides.push("config.reads_first=true".to_owned());
+        if !["reads_first", "reads_from"].iter().any(|key| file.config.contains_key(*key)) {
+            overrides.extend(self.reads_first.then(|| "config.reads_first=true".to_owned()));
+            overrides.extend(self.reads_from.map(|time| format!("config.reads_from={time}")));
         }
 
         let in_time = self.faults.iter().filter(|fault| start_of(fault) < length);

@@ -111,8 +111,9 @@ fn come_to_rest(bench: &mut Bench, config: &Config) -> Result<(), String> {
 }
 
 fn key_of(configs: &[Config], monitor: &Monitor) -> u128 {
-    // Only clients know this setting, and the runs of a hunt differ in it.
-    let configs = Vec::from_iter(configs.iter().map(|config| Config { reads_first: false, ..config.clone() }));
+    // Only clients know these settings, and the runs of a hunt differ in them.
+    let of_servers = |config: &Config| Config { reads_first: false, reads_from: None, ..config.clone() };
+    let configs = Vec::from_iter(configs.iter().map(of_servers));
     Digest::of(&format!("{configs:?} {:?}", monitor.yield_points.borrow()))
 }
 
