@@ -10,6 +10,7 @@
 //! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
 //! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
 //! | `blows`, `branch` | the faults to try at a place; the run that tries one |
+//! | `execution` | one run, and those that check its result |
 //! | `crash_states` | restarts of single nodes, as a filter |
 //! | `control` | the cause of a failure |
 
@@ -21,25 +22,24 @@ mod control;
 mod corpus;
 mod coverage;
 mod crash_states;
+mod execution;
 mod mutation;
 mod shares;
 mod steps;
 
 use super::cause::{Cause, Severity};
-use super::job::{Job, RunResult, failure_of};
+use super::job::{Job, RunResult};
 use super::strategy::{Strategy, pick};
 use super::{Candidate, ForServers, Found, Hunt};
-use calls::Calls;
 use cluster::Cluster;
 use corpus::{Acquaintance, Corpus};
 use serde_json::json;
 use shares::{Shares, Turn};
 use splitbrain_core::node::places::PlaceId;
-use splitbrain_core::node::{Digest, Nanos, Purpose, SortedMap, SortedSet, Stream};
+use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_engine::observe::summary::Ending;
 use splitbrain_results::Record;
-use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
+use splitbrain_scenario::Runnable;
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 use steps::Step;
@@ -58,10 +58,6 @@ const ROUND_MAX: usize = 64;
 
 /// Threads idle at the end of a batch, so each thread after the first makes it longer by this many runs.
 const BATCH_PER_THREAD: usize = 7;
-
-/// A second run doubles the cost. So the hunt looks for nondeterminism only in its first runs, and then now and then.
-const WARY_FIRST: u64 = 2;
-const WARY_EVERY: u64 = 32;
 
 /// A failure hides others if it ends one of this many runs, and at least [`FREQUENT_MIN`].
 const FREQUENT_ONE_IN: u64 = 16;
@@ -190,34 +186,6 @@ impl<'a> Servers<'a> {
         hunt.places = self.roles.has_failpoints.then(|| self.corpus.count(&self.cluster));
         hunt.untried_episodes = self.untried.len();
     }
-
-    /// Returns what a run has reached, and what follows from it without a new seed: the restarts from its crash states,
-    /// or the cause of its failure.
-    fn examine(&self, job: &Job, drawn: &dyn Runnable, finished: &Finished) -> Coverage {
-        let Finished { summary, observations, .. } = finished;
-        let seen = (&Calls::of(job, drawn, observations), &observations.places);
-        // Branches share their seed, but should not sample the same calls.
-        let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
-        let mut coverage = Coverage::of(job, seen, &self.known, draws);
-
-        match failure_of(drawn, finished) {
-            None if coverage.allows_injection() && !matches!(summary.ending, Ending::Undecided(_)) => {
-                coverage.restarts = crash_states::try_some(seen, &self.known, self.cluster.is_durable, draws);
-            }
-            // The evidence of the other failures names their cause.
-            Some((reason, _)) if reason.lets_run_go_on() => {
-                let passes = |control: &Job| {
-                    let drawn = &*self.draw(control);
-                    let options = RunOptions { snapshots: true, ..RunOptions::default() };
-                    failure_of(drawn, &drawn.run_with(control.seed, options)).is_none()
-                };
-                let faults = &drawn.scenario().file.faults;
-                coverage.cause = Some(control::cause_of(job, (faults, summary), seen, passes));
-            }
-            _ => {}
-        }
-        coverage
-    }
 }
 
 fn short_run(seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
@@ -291,37 +259,7 @@ impl Strategy for Servers<'_> {
     }
 
     fn run(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
-        let drawn = &*self.draw(job);
-        let places = self.roles.has_failpoints;
-        let run = |repeat, snapshots| {
-            drawn.run_with(job.seed, RunOptions { repeat, places, snapshots, ..RunOptions::default() })
-        };
-
-        let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
-        let mut finished = run(if is_wary { Repeat::Warily } else { Repeat::Never }, !is_wary);
-        self.cold_starts
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .extend(finished.observations.cold_starts.drain(..));
-
-        // A new failure that cannot be repeated from a cold start accuses nobody.
-        let is_new = |(reason, _)| hunt.found.iter().all(|found| found.reason != reason);
-        if !is_wary && failure_of(drawn, &finished).is_some_and(is_new) {
-            let cold = run(Repeat::Never, false);
-            // If a snapshot has changed the run, the program is not to blame.
-            let is_spoilt = finished.observations.has_used_snapshot && cold.summary.digest != finished.summary.digest;
-            finished = if is_spoilt { compared(&cold, run(Repeat::Never, false)) } else { compared(&finished, cold) };
-        }
-
-        // The failpoint of a branch may miss. Those of the user must strike in the runs without a mutation.
-        if job.prefix().is_some() {
-            finished.summary.sometimes.forget_needs();
-        }
-
-        let coverage = self.examine(job, drawn, &finished);
-        let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
-        record.result.coverage = Some(coverage);
-        record
+        self.execute(job, number, hunt)
     }
 
     fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt<'static>) {
@@ -362,18 +300,6 @@ fn frequent_failures<'h>(hunt: &'h Hunt) -> impl Iterator<Item = &'h Found<'h>> 
     let is_anywhere = |found: &&Found| found.cause.as_ref().is_none_or(|cause| cause.site.is_none());
     let is_frequent = move |found: &&Found| found.by_plan.iter().sum::<u64>() >= least && found.reason.lets_run_go_on();
     hunt.found.iter().filter(is_anywhere).filter(is_frequent)
-}
-
-/// Returns the second run of a seed, with its differences from the first.
-fn compared(first: &Finished, mut second: Finished) -> Finished {
-    let digests = [first.summary.digest.clone(), second.summary.digest.clone()];
-    let verdicts = [first.verdict.kind, second.verdict.kind];
-    let parts = [("digest", digests[0] != digests[1]), ("verdict", first.verdict != second.verdict)];
-    let parts: Vec<&str> = parts.into_iter().filter(|(_, differs)| *differs).map(|(part, _)| part).collect();
-    if !parts.is_empty() {
-        second.twice = Some(Twice::Differs(Box::new(Difference { parts, digests, verdicts, parting: None })));
-    }
-    second
 }
 
 /// Leaves out the plans that have no fault for this cluster, or the same faults as another one.
