@@ -67,7 +67,10 @@ impl Log {
 
         let first_with =
             |words: &&[&str]| lines.iter().position(|line| words.iter().any(|word| line.to_lowercase().contains(word)));
-        lines.drain(..CAUSES.iter().find_map(first_with).unwrap_or(lines.len().saturating_sub(QUOTED)));
+        // Python has survived all its tracebacks but the last.
+        let traceback = lines.iter().rposition(|line| line.starts_with("Traceback"));
+        let cause = traceback.or_else(|| CAUSES.iter().find_map(first_with));
+        lines.drain(..cause.unwrap_or(lines.len().saturating_sub(QUOTED)));
 
         // Java prints the root cause between two stacks.
         let middle = |lines: &[&str]| QUOTED - ENDING - 1..lines.len().saturating_sub(ENDING);
@@ -111,6 +114,14 @@ mod tests {
         let text = log.quotation();
         let lines: Vec<&str> = text.split(QUOTE).skip(1).collect();
         assert_eq!((lines[0], lines[11], lines.len()), ("PANIC: no checkpoint", "frame 49", 12));
+    }
+
+    #[test]
+    fn an_exception_that_python_has_handled_is_not_quoted() {
+        let mut log = Log::default();
+        let lines = ["Traceback:", "  File a", "OSError: optional", "Traceback:", "  File b", "KeyError: 3"];
+        lines.into_iter().for_each(|line| log.note(Nanos::ZERO, line.to_owned()));
+        assert_eq!(log.quotation(), ["", "Traceback:", "File b", "KeyError: 3"].join(QUOTE));
     }
 
     #[test]

@@ -6,6 +6,7 @@ use crate::open::Opened;
 use crate::output::say;
 use crate::progress::{Progress, deadline};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::node::places::Exception;
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_report::table::count;
 use splitbrain_scenario::SeedRange;
@@ -86,5 +87,13 @@ fn details(hunt: &Hunt) -> String {
 }
 
 fn in_one_line(evidence: &str) -> String {
-    evidence.split(QUOTE).take(3).collect::<Vec<_>>().join(" | ")
+    let lines = Vec::from_iter(evidence.split(QUOTE));
+    match Exception::last(&lines[1..]) {
+        Some(root) => format!("{} | {}", lines[0], lines[1 + root.line]),
+        // Python ends with its exception, whose name can be any word.
+        None if lines.len() > 2 && lines[1].starts_with("Traceback") => {
+            format!("{} | {}", lines[0], lines[lines.len() - 1])
+        }
+        None => lines[..lines.len().min(3)].join(" | "),
+    }
 }
