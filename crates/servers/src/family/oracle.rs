@@ -117,7 +117,16 @@ impl Oracle<Servers> for Checks {
 
     fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {
         let losses = self.writes.losses(self.healed.unwrap_or(self.now) + self.convergence);
-        self.lost = (!losses.is_empty()).then(|| losses.iter().map(|loss| loss.lost.len() as u64).sum());
+
+        // Where it counts, `linearizable` reports the other cases, with better evidence.
+        let stands_alone = results.is_excepted("linearizable");
+
+        // No replica of such a store may lag, so a loss counts even if a later write has covered it.
+        let restarts = self.starts.iter().skip(self.is_ready.len() - self.clients).filter(|_| !stands_alone);
+        let covered = restarts.flat_map(|at| self.writes.losses_at(*at)).flat_map(|it| self.writes.gone_for_good(it));
+        let lost = losses.iter().flat_map(|loss| loss.lost.iter().copied()).chain(covered);
+        let lost = SortedSet::from_iter(lost.map(|write| write.id)).len() as u64;
+        self.lost = (!losses.is_empty() || lost > 0).then_some(lost);
 
         let is_excused = |write: &Call| {
             let window = write.done_at()..write.done_at() + self.may_lose;
@@ -125,8 +134,6 @@ impl Oracle<Servers> for Checks {
         };
         let excused = losses.iter().flat_map(|loss| &loss.lost).filter(|write| is_excused(write)).count() as u64;
 
-        // Where it counts, `linearizable` reports the other cases, with better evidence.
-        let stands_alone = results.is_excepted("linearizable");
         if let Some((read, element)) = self.writes.invented().filter(|_| stands_alone) {
             let (id, op) = (read.id, read.op);
             results

@@ -120,6 +120,17 @@ impl Writes {
         self.by_key().filter_map(first).collect()
     }
 
+    /// Returns the writes of such a loss that no later read shows.
+    pub fn gone_for_good<'a>(&self, loss: Loss<'a>) -> impl Iterator<Item = &'a Call> {
+        let is_later = |read: &Call| read.op.key() == loss.read.op.key() && read.done_at() > loss.read.asked;
+        let shows = |read: &Call, write: &Call| match (&read.done, write.written()) {
+            (Some((.., Reply::Value(value))), Some(element)) => value.contains(&element),
+            _ => false,
+        };
+        let is_back = |write: &Call| self.calls.values().any(|read| is_later(read) && shows(read, write));
+        Vec::from_iter(loss.lost.iter().copied().filter(|write| !is_back(write))).into_iter()
+    }
+
     fn by_key(&self) -> impl Iterator<Item = Vec<&Call>> {
         let mut keys: BTreeMap<Key, Vec<&Call>> = BTreeMap::new();
         self.calls.values().for_each(|call| keys.entry(call.op.key()).or_default().push(call));
@@ -135,7 +146,8 @@ fn loss<'a>(calls: &[&'a Call], read: &'a Call) -> Option<Loss<'a>> {
     let Some((.., Reply::Value(value))) = &read.done else { return None };
 
     // A write must be in the value unless the call that has left this value may have removed it.
-    let explaining: Vec<&Call> = calls.iter().copied().filter(|call| call.explains(value, calls)).collect();
+    let is_explaining = |call: &&Call| call.removes_until().is_some() && call.explains(value, calls);
+    let explaining: Vec<&Call> = calls.iter().copied().filter(is_explaining).collect();
     let removers = last_removers(&explaining);
 
     let is_missing = |write: &Call| write.written().is_some_and(|element| !value.contains(&element));
