@@ -73,6 +73,8 @@ pub(crate) struct Clients {
     /// Whether the family may put reads before them, and from when on it does that for the others.
     pub reads_first: bool,
     pub reads_from: Option<Nanos>,
+    /// The operations for which the family draws another one.
+    pub unsupported: Vec<&'static str>,
     /// For each operation in the family's table, whether it needs more than one node to complete.
     proving: Vec<bool>,
     /// Whether the workload contains operations that measure progress. If it contains none, all operations do.
@@ -159,6 +161,7 @@ impl Clients {
             fresh_weights,
             reads_first: false,
             reads_from: None,
+            unsupported: Vec::new(),
             proving: family.operations.iter().map(proves).collect(),
             has_progress,
             retries: family.retries,

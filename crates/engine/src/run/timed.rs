@@ -274,6 +274,7 @@ fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, h
     let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, draws);
     clients.enter_at(&harness.abilities.entry_nodes);
     (clients.reads_first, clients.reads_from) = (harness.abilities.reads_first, harness.abilities.reads_from);
+    clients.unsupported.clone_from(&harness.abilities.unsupported);
     clients.start_nearby(&setup.client_zones);
     if harness.has_local_clients {
         clients.make_local();

@@ -128,7 +128,7 @@ with_server! {
         /// cannot cover a loss.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub reads_first: bool,
-        /// The time from which they do that, even while the faults last.
+        /// Like `reads_first`, but from this time on if that is before the end of the faults.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub reads_from: Option<Nanos>,
         /// The time within which the driver answers every request by itself, if necessary with `unknown`. It is not

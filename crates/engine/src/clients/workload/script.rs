@@ -51,12 +51,12 @@ impl Clients {
         (op, Kind { index, name: self.named_kind(op).map_or("scripted", |named| self.names[named]) })
     }
 
-    /// A generator draws a write instead of a read if there is nothing to read yet, and a read instead of a write that
-    /// must wait for one. Returns the kind of what it has drawn.
+    /// A generator draws a write if there is nothing to read yet, or if the driver lacks an operation. It draws a read
+    /// instead of a write that must wait for one. Returns the kind of what it has drawn.
     pub(super) fn replaced_kind(&self, asked: usize, op: OpId) -> Option<usize> {
         let is_replaced = match self.operations.reads_only(op) {
             true => self.reads_from.is_some() && self.settled_from.is_none(),
-            false => !self.proving[asked],
+            false => !self.proving[asked] || self.unsupported.contains(&self.names[asked]),
         };
         if is_replaced { self.named_kind(op) } else { None }
     }
