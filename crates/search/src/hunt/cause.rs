@@ -9,7 +9,7 @@ use std::fmt;
 /// What a failure of servers needs, as far as a hunt can tell without shrinking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
-    /// The harshest fault of its run.
+    /// The harshest fault of its run, unless kills can replace its power failures.
     pub(super) fault: Severity,
     /// The function or the file of its failpoint, if the same fault at another place has passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -51,14 +51,13 @@ impl Cause {
     }
 }
 
-/// Completes a sentence that begins with "The run has".
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self.fault {
-            Severity::Delay => "no restart",
-            Severity::Kill => "a restart, but no power failure",
-            Severity::PowerFailure => "a power failure",
-            Severity::DiskError => "a failing call or disk",
+            Severity::Delay => "the run has no restart",
+            Severity::Kill => "a restart without a power failure is enough",
+            Severity::PowerFailure => "the run has a power failure",
+            Severity::DiskError => "the run has a failing call or disk",
         })?;
         self.site.iter().try_for_each(|site| write!(f, "; it needs the fault at {site}"))
     }

@@ -10,7 +10,7 @@ use crate::hunt::job::Job;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::failpoints::{FailpointAction, Observed, Side};
 use splitbrain_core::node::places::CallKind;
-use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind, Length};
+use splitbrain_engine::faults::declared::{Failpoint, Fault, Kill, Kind, Length};
 use splitbrain_engine::observe::summary::Summary;
 
 /// The control strikes at least this long before the branch, so that the work at its place has not begun.
@@ -40,12 +40,38 @@ pub fn cause_of(
 
     let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
     let counts = |fault: &Severity| needs_place || !is_error || *fault != Severity::DiskError;
-    let fault = effective.map(|(fault, _)| Severity::of(fault)).filter(counts).max().unwrap_or(Severity::Delay);
+    let mut fault = effective.map(|(fault, _)| Severity::of(fault)).filter(counts).max().unwrap_or(Severity::Delay);
+    if fault == Severity::PowerFailure && with_kills(job, faults).is_some_and(|control| !passes(&control)) {
+        fault = Severity::Kill;
+    }
     let site = own.filter(|_| needs_place).map(|strike| {
         let place = &strike.call.place;
         place.function.clone().unwrap_or_else(|| place.subject.clone())
     });
     Cause { fault, site }
+}
+
+/// Replaces each power failure with a kill, unless the run has one that the hunt has not added.
+fn with_kills(job: &Job, all: &[Fault]) -> Option<Job> {
+    let is_power_failure = |fault: &&Fault| Severity::of(fault) == Severity::PowerFailure;
+    let mut control = job.clone();
+    let faults = &mut control.mutation.as_mut()?.faults;
+    if all.iter().filter(is_power_failure).count() != faults.iter().filter(is_power_failure).count() {
+        return None;
+    }
+
+    for fault in faults {
+        match &mut fault.kind {
+            Kind::Crash(_) => fault.kind = Kind::Kill(Kill::new()),
+            Kind::Failpoint(it) if it.does == FailpointAction::Crash => {
+                (it.does, it.choice) = (FailpointAction::Kill, None)
+            }
+            // No failpoint kills all nodes.
+            Kind::Failpoint(it) if it.does == FailpointAction::CrashAll => return None,
+            _ => {}
+        }
+    }
+    Some(control)
 }
 
 /// Removes the first `count` of them. A branch may only reveal what an inherited fault has done, because it reads
