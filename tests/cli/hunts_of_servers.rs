@@ -89,16 +89,19 @@ fn clients_can_read_first_while_the_faults_last() {
 
     // The fifth write loses all data.
     project.expect("run s.json --set config.reads_first=true", 0, "verdict    pass");
-    project.expect(&run("2400ms"), 1, "linearizable");
+    let report = project.expect(&run("2400ms"), 1, "linearizable");
+    assert!(report.contains("writes lost: ") && !report.contains("writes lost: 0"), "{report}");
     project.expect(&run("3500ms"), 0, "verdict    pass");
 }
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_loss_on_one_replica_shows_in_the_majority_that_depends_on_it() {
-    let project = quorum("loses", "ignores-failed-write");
-    let report = project.expect("hunt s.json --no-shrink --seeds 0..600", 1, "error before write versions");
-    assert!(report.contains("violated linearizable") && report.contains("config.reads_from="), "{report}");
+    for call in ["write", "read"] {
+        let project = quorum(call, &format!("ignores-failed-{call}"));
+        let report = project.expect("hunt s.json --no-shrink --seeds 0..600", 1, &format!("error before {call}"));
+        assert!(report.contains("violated linearizable") && report.contains("config.reads_from="), "{report}");
+    }
 
     let report = json_of(&quorum("sound", ""), "hunt s.json --seeds 0..150", 0);
     assert_eq!(report["places"]["pairs_tried"], report["places"]["pairs"], "{report}");
@@ -162,6 +165,22 @@ fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
 
     let both = causes("both", "never-syncs rewrites-in-place");
     assert!(both.contains(&anywhere) && both.iter().any(|cause| cause.contains("rewrite")), "{both:?}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_power_failure_is_not_blamed_if_a_kill_is_enough() {
+    let report = json_of(&ledger("forgets", "forgets-at-start", json!({})), "hunt s.json --no-shrink", 1);
+    assert!(report["failures"][0]["repeat"].to_string().contains("crash"), "{report}");
+    assert_eq!(report["failures"][0]["cause"], json!({ "fault": "kill" }));
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_report_names_only_operations_that_the_driver_has() {
+    let workload = json!({ "rate": 20, "mix": { "get": 1, "cas": 1, "delete": 1 } });
+    let report = ledger("kinds", "", json!({ "workload": workload })).expect("run s.json", 0, "put 100.0 %");
+    assert!(!report.contains("cas 100.0 %"), "{report}");
 }
 
 #[test]

@@ -1,5 +1,5 @@
 // Registers on three nodes, after Attiya, Bar-Noy and Dolev. The driver does the work, and needs two replicas. With the
-// argument `ignores-failed-write`, a replica can lack a value that it has confirmed. A third replica hides that.
+// mistake in its argument, a replica can lack a value that it has confirmed. A third replica hides that.
 
 #define _GNU_SOURCE
 #include <err.h>
@@ -16,6 +16,8 @@
 
 typedef struct { long count, value; } Version;
 typedef struct { long id, replica, key; Version version; } Message;
+
+static Version versions[256];
 
 static int is_newer(Version one, Version other) {
     return one.count > other.count || (one.count == other.count && one.value > other.value);
@@ -62,19 +64,20 @@ int main(int count, char **words) {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = 0x1b1b};
     MUST(file = open("versions", O_RDWR | O_CREAT, 0644));
     MUST(fsync(file) | fsync(open(".", O_RDONLY)) | bind(link, &address, sizeof address));
+    long size = read(file, versions, sizeof versions);
+    if (strcmp(mode, "ignores-failed-read")) MUST(size);
     puts("ready");
 
     for (Message message;;) {
-        Version page[256] = {0};
         MUST(recvfrom(link, &message, sizeof message, 0, &address, &(socklen_t){sizeof address}));
-        MUST(pread(file, page, sizeof page, message.key * sizeof page));
-        if (is_newer(message.version, page[0])) {
-            page[0] = message.version;
-            long result = pwrite(file, page, sizeof page, message.key * sizeof page);
+        Version *own = &versions[message.key];
+        if (is_newer(message.version, *own)) {
+            *own = message.version;
+            long result = pwrite(file, own, sizeof *own, message.key * sizeof *own);
             if (strcmp(mode, "ignores-failed-write")) MUST(result);
             MUST(fsync(file));
         }
-        message.version = page[0];
+        message.version = *own;
         sendto(link, &message, sizeof message, 0, &address, sizeof address);
     }
 }

@@ -86,7 +86,9 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     // Healthy peers would repair the damage, and clients would soon overwrite it.
     let strikes_one = matches!(strike.action, Kill | Crash | Error);
     let is_prompt = target.blow.is_prompt;
-    let needs_majority = strikes_one && cluster.nodes >= 3 && (is_prompt || pick(&[true, true, false], draws));
+    let misreads = strike.action == Error && strike.point.call == CallKind::Read;
+    let is_brief = is_prompt || misreads && target.is_first_try;
+    let needs_majority = strikes_one && cluster.nodes >= 3 && (is_brief || pick(&[true, true, false], draws));
     let reads_at_once = !needs_majority && (target.is_first_try || is_prompt || pick(&[true, false], draws));
 
     let (length, restart) = match strike.action {
@@ -111,7 +113,7 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     };
     let mut faults: Vec<Fault> = [strike.failpoint(length)].into_iter().chain(restart).collect();
     // A bad sector fails every read, whichever operation needs it. The last read of a series only finds the end.
-    if strike.action == Error && strike.point.call == CallKind::Read && target.is_first_try {
+    if misreads && target.is_first_try {
         faults[0] = Strike { point: &InjectionPoint { skip: 0, ..strike.point.clone() }, ..strike }.failpoint(length);
         faults[0].timing.every = Some(in_millis(Nanos(few_writes.0 / READ_ERRORS)).max(MILLISECOND).into());
     }
@@ -123,6 +125,9 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         let lag = if is_prompt {
             // The others miss only the write that is struck, so the run still has it at the same time.
             strike.point.armed_at..back
+        } else if misreads {
+            // The node must have stored what it fails to read, and its next restart would read that again.
+            calm_until(&target.entry.job, time, cluster).saturating_sub(few_writes)..start
         } else {
             // Either nobody has had the time to repair the node, or it has become a full member again.
             let since = pick(&[start.saturating_sub(few_writes), start + MILLISECOND], draws);
@@ -138,6 +143,12 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         back + cluster.aftermath()
     };
     derived(&target.entry.job, time, faults, reads_from, end)
+}
+
+/// Returns the beginning of the faults from which a run may be recovering at some time, or else that time.
+fn calm_until(job: &Job, time: Nanos, cluster: &Cluster) -> Nanos {
+    let faults = job.mutation.iter().flat_map(|mutation| &mutation.faults);
+    faults.filter(|fault| time <= end_of(fault) + cluster.aftermath()).map(start_of).fold(in_millis(time), Nanos::min)
 }
 
 /// A server may refuse all work after an error, until its administrator restarts it. If it goes on instead, what it
