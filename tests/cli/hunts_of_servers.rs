@@ -179,8 +179,9 @@ fn a_power_failure_is_not_blamed_if_a_kill_is_enough() {
 #[ignore = "needs a C compiler and namespaces"]
 fn the_report_names_only_operations_that_the_driver_has() {
     let workload = json!({ "rate": 20, "mix": { "get": 1, "cas": 1, "delete": 1 } });
-    let report = ledger("kinds", "", json!({ "workload": workload })).expect("run s.json", 0, "put 100.0 %");
-    assert!(!report.contains("cas 100.0 %"), "{report}");
+    let changes = json!({ "workload": workload, "faults": [{ "kill": { "at": "2s", "for": "1s", "target": "n1" } }] });
+    let report = ledger("kinds", "", changes).expect("run s.json --set workload.deadline=200ms", 0, "by kind: get");
+    assert!(report.contains(" %, put ") && !report.contains(" %, cas "), "{report}");
 }
 
 #[test]
@@ -199,11 +200,12 @@ fn a_restart_of_one_node_finds_a_bad_state_and_an_ordinary_run_confirms_it() {
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_server_that_fails_only_when_it_is_alone_is_not_accused() {
-    // The second node needs the first, which is down only when the second restarts alone.
+    // The second node needs the first, which is down only when the second restarts alone. It is another program, so
+    // that its places are its own.
     let first = json!({ "nodes": ["n1"], "driver": "./a.out driver" });
-    let second = json!({ "nodes": ["n2"], "restart": { "command": "./again" } });
+    let second = json!({ "nodes": ["n2"], "command": "./a.out", "restart": { "command": "./again" } });
     let config = json!({ "roles": { "first": first, "second": second }, "driver": null });
-    let again = r#"bash -c ': </dev/tcp/n1/6939' && exec "$(dirname "$0")/ledger""#;
+    let again = r#"bash -c ': </dev/tcp/n1/6939' && exec "$(dirname "$0")/a.out""#;
     let project = ledger("alone", "", json!({ "nodes": 2, "config": config })).with("again", again);
 
     project.expect("hunt s.json --seeds 0..4 --results stored", 0, "verdict    pass");
