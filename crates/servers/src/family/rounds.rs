@@ -113,7 +113,7 @@ impl Reading<'_> {
             }
         }
         let watched: SortedSet<NodeId> = watchers.values().copied().collect();
-        let unused = watchers.keys().last().map_or(0, |last| last.index() as u32 + 1);
+        let unused = watchers.keys().next_back().map_or(0, |last| last.index() as u32 + 1);
         watchers.extend((unused..).map(ClientId::new).zip(servers.filter(|server| !watched.contains(server))));
         watchers
     }

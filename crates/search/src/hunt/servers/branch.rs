@@ -87,8 +87,8 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let strikes_one = matches!(strike.action, Kill | Crash | Error);
     let is_prompt = target.blow.is_prompt;
     let misreads = strike.action == Error && strike.point.call == CallKind::Read;
-    let is_brief = is_prompt || misreads && target.is_first_try;
-    let needs_majority = strikes_one && cluster.nodes >= 3 && (is_brief || pick(&[true, true, false], draws));
+    let must_show = is_prompt || misreads && target.is_first_try;
+    let needs_majority = strikes_one && cluster.nodes >= 3 && (must_show || pick(&[true, true, false], draws));
     let reads_at_once = !needs_majority && (target.is_first_try || is_prompt || pick(&[true, false], draws));
 
     let (length, restart) = match strike.action {
