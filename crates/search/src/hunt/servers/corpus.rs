@@ -13,6 +13,7 @@ use crate::hunt::strategy::{pick, rarity, weighted_index};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::places::PlaceId;
 use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
+use splitbrain_engine::faults::declared::Kind;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -186,7 +187,10 @@ impl Corpus {
         self.branches += u64::from(job.prefix().is_some());
         self.crash_states += coverage.restarts.count;
 
-        let can_branch = has_passed && coverage.allows_injection();
+        // A failpoint that has missed would strike in a longer run, and take the call of the next one.
+        let faults = job.mutation.iter().flat_map(|mutation| &mutation.faults);
+        let has_missed = faults.filter(|it| matches!(it.kind, Kind::Failpoint(_))).count() > coverage.injections.len();
+        let can_branch = has_passed && coverage.allows_injection() && !has_missed;
         let short_run = job.mutation.as_ref().filter(|mutation| mutation.prefix.is_none());
         let (job, known) = (Arc::new(job.clone()), self.places.len());
 
