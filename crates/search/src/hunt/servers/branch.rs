@@ -54,6 +54,10 @@ impl<'t> Strike<'t> {
         Strike { point, side, action, disk: if *is_first_try { blow.disk } else { random } }
     }
 
+    fn fails_read(&self) -> bool {
+        self.action == Error && self.point.call == CallKind::Read
+    }
+
     /// Returns the time by which it has struck, unless the disk stalls.
     fn latest(&self) -> Nanos {
         let waits = self.side == Side::After && self.point.call == CallKind::Sync;
@@ -75,74 +79,138 @@ impl<'t> Strike<'t> {
     }
 }
 
+/// How a branch lets clients see its damage. Healthy peers would repair it, and clients would soon overwrite it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sequel {
+    /// See [`majority_with`].
+    Majority,
+    FinalReads,
+    /// The run goes on, so that later branches can strike the recovery.
+    Recovery,
+}
+
+/// A strike, and what has been drawn for the steps after it.
+struct Branch<'t> {
+    target: &'t Target<'t>,
+    cluster: &'t Cluster,
+    strike: Strike<'t>,
+    sequel: Sequel,
+    /// The time from which those steps count.
+    start: Nanos,
+    brief: Nanos,
+    medium: Nanos,
+    long: Nanos,
+    /// The time of [`FEW_WRITES`].
+    few_writes: Nanos,
+}
+
+struct Outage {
+    /// That of the failpoint's effect.
+    length: Nanos,
+    /// The fault that ends a server which the failpoint has left running.
+    restart: Option<Fault>,
+}
+
 /// Returns a run that equals that of the target up to one of its injection points, and has a failpoint there.
 pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
-    let strike = Strike::of(target, cluster, draws);
-    let InjectionPoint { node, time, .. } = *strike.point;
-    let start = in_millis(strike.latest());
-    let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, draws));
-    let few_writes = in_millis(target.entry.pace.unwrap_or_default() * FEW_WRITES).max(brief).min(medium);
+    let branch = Branch::draw(target, cluster, draws);
+    let Strike { point, action, .. } = branch.strike;
 
-    // Healthy peers would repair the damage, and clients would soon overwrite it.
-    let strikes_one = matches!(strike.action, Kill | Crash | Error);
-    let is_prompt = target.blow.is_prompt;
-    let misreads = strike.action == Error && strike.point.call == CallKind::Read;
-    let must_show = is_prompt || misreads && target.is_first_try;
-    let needs_majority = strikes_one && cluster.nodes >= 3 && (must_show || pick(&[true, true, false], draws));
-    let reads_at_once = !needs_majority && (target.is_first_try || is_prompt || pick(&[true, false], draws));
+    let Outage { length, restart } = branch.outage(draws);
+    let restarts = !matches!(action, Stall | Pause) || restart.is_some();
+    let back = restart.iter().map(end_of).fold(branch.start + length, Nanos::max);
+    let mut faults: Vec<Fault> = [branch.failpoint(length)].into_iter().chain(restart).collect();
 
-    let (length, restart) = match strike.action {
-        // A write that begins during the outage would come before the final reads.
-        Kill | Crash | CrashAll if reads_at_once => (MILLISECOND, None),
-        Kill | Crash | CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
-        Error if let Some(answered) = target.entry.points.answered.filter(|_| is_prompt && cluster.is_durable) => {
-            // Without the nodes that lag, the answer can take longer.
-            let margin = if needs_majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
-            (Nanos::ZERO, Some(power_failure_after(strike, in_millis(answered) - in_millis(time) + margin, cluster)))
-        }
-        Error => (Nanos::ZERO, Some(after_error(strike, few_writes, cluster, draws))),
-        // The other threads may have acknowledged what this one has not done, so it never gets to do it.
-        Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
-            let all = declared::Target::All;
-            let end = if cluster.is_durable { power_failure(all) } else { declared::Kill::new().on(all) };
-            (few_writes + MILLISECOND, Some(end.at(start + few_writes).lasting(MILLISECOND)))
-        }
-        Stall => (pick(&[brief, medium, long], draws), None),
-        Pause => (medium, None),
-        other => unreachable!("the hunt never chooses `{}`", other.word()),
-    };
-    let mut faults: Vec<Fault> = [strike.failpoint(length)].into_iter().chain(restart).collect();
-    // A bad sector fails every read, whichever operation needs it. The last read of a series only finds the end.
-    if misreads && target.is_first_try {
-        faults[0] = Strike { point: &InjectionPoint { skip: 0, ..strike.point.clone() }, ..strike }.failpoint(length);
-        faults[0].timing.every = Some(in_millis(Nanos(few_writes.0 / READ_ERRORS)).max(MILLISECOND).into());
-    }
-    let back = faults[1..].iter().map(end_of).fold(start + length, Nanos::max);
-
-    let restarts = !matches!(strike.action, Stall | Pause) || faults.len() > 1;
     let mut reads_from = None;
-    let end = if needs_majority {
-        let lag = if is_prompt {
+    let end = match branch.sequel {
+        Sequel::Majority => {
+            let lag = branch.lag(back, draws);
+            // An error loses a single write, which the next one would cover.
+            reads_from = (action == Error).then_some(lag.end);
+            faults.extend(majority_with(point.node, target.entry.points.leader, lag, cluster, draws));
+            faults[1..].iter().map(end_of).fold(back, Nanos::max)
+        }
+        Sequel::FinalReads if restarts => back + MILLISECOND,
+        Sequel::FinalReads | Sequel::Recovery => back + cluster.aftermath(),
+    };
+    derived(&target.entry.job, point.time, faults, reads_from, end)
+}
+
+impl<'t> Branch<'t> {
+    fn draw(target: &'t Target, cluster: &'t Cluster, draws: &mut Stream) -> Self {
+        let strike = Strike::of(target, cluster, draws);
+        let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, draws));
+        let few_writes = in_millis(target.entry.pace.unwrap_or_default() * FEW_WRITES).max(brief).min(medium);
+
+        let strikes_one = matches!(strike.action, Kill | Crash | Error);
+        let must_show = target.blow.is_prompt || strike.fails_read() && target.is_first_try;
+        let sequel = if strikes_one && cluster.nodes >= 3 && (must_show || pick(&[true, true, false], draws)) {
+            Sequel::Majority
+        } else if target.is_first_try || target.blow.is_prompt || pick(&[true, false], draws) {
+            Sequel::FinalReads
+        } else {
+            Sequel::Recovery
+        };
+        Branch { target, cluster, strike, sequel, start: in_millis(strike.latest()), brief, medium, long, few_writes }
+    }
+
+    fn outage(&self, draws: &mut Stream) -> Outage {
+        let Branch { target, cluster, strike, sequel, start, brief, medium, long, few_writes } = *self;
+        let lasting = |length| Outage { length, restart: None };
+        let ended_by = |restart| Outage { length: Nanos::ZERO, restart: Some(restart) };
+        let answered = target.entry.points.answered.filter(|_| target.blow.is_prompt && cluster.is_durable);
+
+        match strike.action {
+            // A write that begins during the outage would come before the final reads.
+            Kill | Crash | CrashAll if sequel == Sequel::FinalReads => lasting(MILLISECOND),
+            Kill | Crash | CrashAll => lasting(pick(&[brief, brief, brief, medium], draws)),
+            Error if let Some(answered) = answered => {
+                // Without the nodes that lag, the answer can take longer.
+                let margin = if sequel == Sequel::Majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
+                let delay = in_millis(answered) - in_millis(strike.point.time) + margin;
+                ended_by(power_failure_after(strike, delay, cluster))
+            }
+            Error => ended_by(after_error(strike, few_writes, cluster, draws)),
+            // The other threads may have acknowledged what this one has not done, so it never gets to do it.
+            Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
+                let all = declared::Target::All;
+                let end = if cluster.is_durable { power_failure(all) } else { declared::Kill::new().on(all) };
+                let restart = Some(end.at(start + few_writes).lasting(MILLISECOND));
+                Outage { length: few_writes + MILLISECOND, restart }
+            }
+            Stall => lasting(pick(&[brief, medium, long], draws)),
+            Pause => lasting(medium),
+            other => unreachable!("the hunt never chooses `{}`", other.word()),
+        }
+    }
+
+    fn failpoint(&self, length: Nanos) -> Fault {
+        if !(self.strike.fails_read() && self.target.is_first_try) {
+            return self.strike.failpoint(length);
+        }
+
+        // A bad sector fails every read, whichever operation needs it. The last read of a series only finds the end.
+        let point = &InjectionPoint { skip: 0, ..self.strike.point.clone() };
+        let mut fault = Strike { point, ..self.strike }.failpoint(length);
+        fault.timing.every = Some(in_millis(Nanos(self.few_writes.0 / READ_ERRORS)).max(MILLISECOND).into());
+        fault
+    }
+
+    /// Returns the time in which the other members of the last majority are cut off. The struck node is up at `back`.
+    fn lag(&self, back: Nanos, draws: &mut Stream) -> Range<Nanos> {
+        let Branch { target, cluster, strike, start, few_writes, .. } = *self;
+        if target.blow.is_prompt {
             // The others miss only the write that is struck, so the run still has it at the same time.
             strike.point.armed_at..back
-        } else if misreads {
+        } else if strike.fails_read() {
             // The node must have stored what it fails to read, and its next restart would read that again.
-            calm_until(&target.entry.job, time, cluster).saturating_sub(few_writes)..start
+            calm_until(&target.entry.job, strike.point.time, cluster).saturating_sub(few_writes)..start
         } else {
             // Either nobody has had the time to repair the node, or it has become a full member again.
             let since = pick(&[start.saturating_sub(few_writes), start + MILLISECOND], draws);
             since..back + pick(&[Nanos::ZERO, cluster.timeout + cluster.time(CATCH_UP, draws)], draws)
-        };
-        // An error loses a single write, which the next one would cover.
-        reads_from = (strike.action == Error).then_some(lag.end);
-        faults.extend(majority_with(node, target.entry.points.leader, lag, cluster, draws));
-        faults[1..].iter().map(end_of).fold(back, Nanos::max)
-    } else if restarts && reads_at_once {
-        back + MILLISECOND
-    } else {
-        back + cluster.aftermath()
-    };
-    derived(&target.entry.job, time, faults, reads_from, end)
+        }
+    }
 }
 
 /// Returns the beginning of the faults from which a run may be recovering at some time, or else that time.
