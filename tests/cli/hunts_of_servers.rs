@@ -133,6 +133,57 @@ fn each_fault_of_each_place_comes_once_and_shows_no_false_alarm() {
     );
 }
 
+fn failpoints_of(record: &Value) -> Vec<&Value> {
+    let faults = record["result"]["job"]["edit"]["faults"].as_array().into_iter().flatten();
+    faults.filter_map(|fault| fault.get("failpoint")).collect()
+}
+
+fn has_missed(record: &Value) -> bool {
+    record["result"]["sighting"]["hits"].as_array().unwrap().len() < failpoints_of(record).len()
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_pair_counts_only_if_its_failpoint_has_struck_and_else_gets_another_try() {
+    // The first sync outlasts the faults of each run, so nothing can strike after it.
+    let project = ledger("missed", "", json!({ "config": { "durable": false } }));
+    let stall = json!([{ "disk-stall": { "at": "0s", "target": "n1" } }]);
+    let report = json_of(&project, &format!("hunt s.json --seeds 0..40 --results stored --set faults={stall}"), 0);
+
+    let records = records(&project);
+    let pair = |record: &Value| {
+        let aim = record["result"]["job"]["edit"].get("aim")?;
+        Some(format!("{} {}", aim["place"], aim["rank"]))
+    };
+    let struck = BTreeSet::from_iter(records.iter().filter(|it| !has_missed(it)).filter_map(pair));
+    assert_eq!(report["places"]["pairs_tried"], struck.len());
+    assert_eq!(json_of(&project, "merge stored", 0)["places"], report["places"]);
+
+    let missed = Vec::from_iter(records.iter().filter(|it| has_missed(it)));
+    let tries = |wanted: &String| records.iter().filter_map(pair).filter(|pair| pair == wanted).count();
+    let hopeless = missed.iter().filter_map(|it| pair(it)).find(|pair| !struck.contains(pair)).unwrap();
+    assert!(struck.iter().all(|pair| tries(pair) < tries(&hopeless)), "{report}");
+
+    let inherited = Vec::from_iter(records.iter().flat_map(|it| failpoints_of(it).into_iter().rev().skip(1)));
+    assert!(missed.iter().all(|it| !inherited.contains(failpoints_of(it).last().unwrap())));
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_branch_finds_the_recovery_with_which_its_parent_has_ended() {
+    let project = ledger("recovery", "", json!({}));
+    project.expect("hunt s.json --seeds 0..60 --results stored", 0, "pass");
+
+    let records = records(&project);
+    let in_recovery = |record: &&Value| {
+        let is_at_start = failpoints_of(record).last().is_some_and(|it| it["call"] == "create");
+        let faults = &record["result"]["job"]["edit"]["faults"];
+        is_at_start && faults[0].get("failpoint").is_none()
+    };
+    let branches = Vec::from_iter(records.iter().filter(in_recovery));
+    assert!(branches.len() > 1 && !branches.iter().any(|it| has_missed(it)), "{branches:?}");
+}
+
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn reads_can_fail_and_the_power_can_fail_after_a_failed_sync() {

@@ -144,7 +144,7 @@ pub struct PlaceCount {
     pub branches: u64,
     /// The number of pairs of a place and a fault that the hunt can try.
     pub pairs: usize,
-    /// The number of those that it has chosen. A merge does not know what its shards have chosen.
+    /// The number of those whose failpoint has struck, if the results tell.
     pub pairs_tried: Option<usize>,
     /// The number of different disks from which it has restarted a single node.
     pub crash_states: u64,

@@ -39,7 +39,8 @@ impl Search<'_> {
     pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
         let mut strategy = self.strategy(Shard::WHOLE, 0);
         let mut hunt = Rounds::new(&mut *strategy, self.stop).merge(journal);
-        hunt.places.iter_mut().for_each(|places| places.pairs_tried = None);
+        // The results of earlier releases do not say what their branches have tried.
+        hunt.places.iter_mut().for_each(|places| _ = places.pairs_tried.take_if(|tried| *tried == 0));
         self.conclude(hunt, &*strategy, true)
     }
 

@@ -9,11 +9,12 @@
 //! | `shares` | the kind of the next run |
 //! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
 //! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
-//! | `blows`, `branch` | the faults to try at a place; the run that tries one |
+//! | `blows`, `pairs`, `branch` | the faults to try at a place; their tries so far; the run that tries one |
 //! | `execution` | one run, and those that check its result |
-//! | `crash_states` | restarts of single nodes, as a filter |
+//! | `crash_states`, `alarms` | restarts of single nodes, as a filter; the runs that confirm their failures |
 //! | `control` | the cause of a failure |
 
+mod alarms;
 mod blows;
 mod branch;
 mod calls;
@@ -24,6 +25,7 @@ mod coverage;
 mod crash_states;
 mod execution;
 mod mutation;
+mod pairs;
 mod shares;
 mod steps;
 
@@ -31,6 +33,7 @@ use super::cause::{Cause, Severity};
 use super::job::{Job, RunResult};
 use super::strategy::{Strategy, pick};
 use super::{Candidate, ForServers, Found, Hunt};
+use alarms::Alarms;
 use cluster::Cluster;
 use corpus::{Acquaintance, Corpus};
 use serde_json::json;
@@ -65,9 +68,6 @@ const FREQUENT_MIN: u64 = 3;
 /// Most runs then avoid it, but one of this many does not.
 const KEPT_ONE_IN: u64 = 4;
 
-/// Alarms of the same form get this many ordinary runs. If these pass, the server only fails when it is alone.
-const CONFIRMATIONS_MAX: u32 = 2;
-
 /// An episode that has led to a rare place may grow to this many steps.
 const STEPS_MAX: usize = 4;
 
@@ -92,9 +92,7 @@ pub(super) struct Servers<'a> {
     shares: Shares,
     /// The kinds of the runs whose results are due.
     turns: VecDeque<Turn>,
-    /// The runs that confirm alarms, and their numbers by the form of the alarm.
-    confirmations: VecDeque<Job>,
-    alarms: SortedMap<String, u32>,
+    alarms: Alarms,
     /// Chance decides which run learns one of these, so no result has them.
     cold_starts: Mutex<SortedSet<String>>,
     is_first_shard: bool,
@@ -122,8 +120,7 @@ impl<'a> Servers<'a> {
             known: SortedMap::new(),
             shares: Shares::default(),
             turns: VecDeque::new(),
-            confirmations: VecDeque::new(),
-            alarms: SortedMap::new(),
+            alarms: Alarms::default(),
             cold_starts: Mutex::default(),
             is_first_shard: shard == 0,
             runs: 0,
@@ -140,7 +137,7 @@ impl<'a> Servers<'a> {
         if self.runs == 1 && self.is_first_shard {
             return (Turn::Own, Job::as_written(self.candidates, seed));
         }
-        if let Some(job) = self.confirmations.pop_front() {
+        if let Some(job) = self.alarms.next_confirmation() {
             return (Turn::Branch, job);
         }
 
@@ -155,7 +152,7 @@ impl<'a> Servers<'a> {
             Turn::Short => None,
             Turn::Own => own.map(|plan| Job::new(plan, seed)),
             Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
-            Turn::Branch => self.corpus.next_target(&self.cluster, draws).map(|it| branch::at(&it, cluster, draws)),
+            Turn::Branch => self.corpus.next_target(cluster, draws).map(|it| branch::at(&it, cluster, draws)),
             Turn::Again => self.corpus.rare_episode(draws).map(|mut steps| {
                 if steps.len() < STEPS_MAX && pick(&[true, false], draws) {
                     steps.push(cluster.random_step(draws));
@@ -274,18 +271,11 @@ impl Strategy for Servers<'_> {
 
         // A merge has chosen no runs.
         if let Some(turn) = self.turns.pop_front() {
-            self.shares.learn(
-                turn,
-                has_new_place,
-                turn == Turn::Branch && self.corpus.has_untried_pairs(&self.cluster),
-            );
+            let has_new_pair = turn == Turn::Branch && self.corpus.has_untried_pairs(&self.cluster);
+            self.shares.learn(turn, has_new_place, has_new_pair);
         }
 
-        for alarm in &coverage.restarts.alarms {
-            let count = self.alarms.entry(alarm.form.clone()).or_default();
-            *count += 1;
-            self.confirmations.extend((*count <= CONFIRMATIONS_MAX).then(|| branch::confirming(job, alarm)));
-        }
+        self.alarms.learn(job, coverage);
     }
 
     fn conclude(&self, hunt: &mut Hunt<'static>) {

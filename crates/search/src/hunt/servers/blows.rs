@@ -52,6 +52,9 @@ const fn loss(action: FailpointAction, spot: Spot, disk: u32) -> Blow {
 
 const PROMPT_ERROR: Blow = Blow { is_prompt: true, ..blow(Error, Before) };
 
+/// No class has more faults.
+pub const BLOWS_MAX: usize = AT_METADATA.len();
+
 const AT_METADATA: &[Blow] = &[
     blow(Kill, After),
     loss(Crash, BeforeNextSync, KEEPS_DATA),
@@ -93,8 +96,8 @@ impl Class {
         matches!(self, Class::Metadata | Class::Sync | Class::Write)
     }
 
-    /// Returns the faults that the cluster must survive.
-    pub fn blows(self, cluster: &Cluster) -> impl Iterator<Item = Blow> {
+    /// Returns the faults that the cluster must survive, each with its rank among all faults of the class.
+    pub fn blows(self, cluster: &Cluster) -> impl Iterator<Item = (usize, Blow)> {
         let all = match self {
             Class::Metadata => AT_METADATA,
             Class::Sync => AT_SYNC,
@@ -102,6 +105,7 @@ impl Class {
             Class::Read => AT_READ,
             Class::Log | Class::Send => AT_OUTPUT,
         };
-        all.iter().copied().filter(|blow| cluster.is_durable || !(blow.action.is_power_failure() || blow.is_prompt))
+        let cuts_power = |blow: &Blow| blow.action.is_power_failure() || blow.is_prompt;
+        all.iter().copied().enumerate().filter(move |(_, blow)| cluster.is_durable || !cuts_power(blow))
     }
 }

@@ -35,7 +35,7 @@ pub struct Strike<'t> {
 }
 
 impl<'t> Strike<'t> {
-    fn of(Target { entry, blow, is_first_try }: &Target<'t>, cluster: &Cluster, draws: &mut Stream) -> Self {
+    fn of(Target { entry, blow, is_first_try, .. }: &Target<'t>, cluster: &Cluster, draws: &mut Stream) -> Self {
         let InjectionPoints { own, sync, later, .. } = &entry.points;
         let (point, side) = match (blow.spot, sync, later) {
             (Spot::Before, ..) => (own, Side::Before),
@@ -43,13 +43,7 @@ impl<'t> Strike<'t> {
             _ => (own, Side::After),
         };
 
-        let action = match blow.action {
-            Crash | CrashAll if !cluster.is_durable => Kill,
-            CrashAll if cluster.nodes == 1 => Crash,
-            // A plan could restart the server before a later power failure: see `power_failure_after`.
-            Error if point.call == CallKind::Sync && entry.job.plan != cluster.short => Kill,
-            action => action,
-        };
+        let action = if blow.action == CrashAll && cluster.nodes == 1 { Crash } else { blow.action };
         let random = RANDOM_DISKS.start + draws.below(RANDOM_DISKS.len() as u64) as u32;
         Strike { point, side, action, disk: if *is_first_try { blow.disk } else { random } }
     }
@@ -133,7 +127,8 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         Sequel::FinalReads if restarts => back + MILLISECOND,
         Sequel::FinalReads | Sequel::Recovery => back + cluster.aftermath(),
     };
-    derived(&target.entry.job, point.time, faults, reads_from, end)
+    let own = Mutation { faults, length: end, reads_from, aim: Some(target.aim), ..Mutation::default() };
+    derived(&target.entry.job, point.time, own)
 }
 
 impl<'t> Branch<'t> {
@@ -158,7 +153,7 @@ impl<'t> Branch<'t> {
         let Branch { target, cluster, strike, sequel, start, brief, medium, long, few_writes } = *self;
         let lasting = |length| Outage { length, restart: None };
         let ended_by = |restart| Outage { length: Nanos::ZERO, restart: Some(restart) };
-        let answered = target.entry.points.answered.filter(|_| target.blow.is_prompt && cluster.is_durable);
+        let answered = target.entry.points.answered.filter(|_| target.blow.is_prompt);
 
         match strike.action {
             // A write that begins during the outage would come before the final reads.
@@ -270,19 +265,18 @@ fn majority_with(
 pub fn confirming(parent: &Job, alarm: &Alarm) -> Job {
     let action = if alarm.choice.is_some() { Crash } else { Kill };
     let strike = Strike { point: &alarm.point, side: alarm.side, action, disk: alarm.choice.unwrap_or(0) };
-    let time = alarm.point.time;
-    derived(parent, time, vec![strike.failpoint(MILLISECOND)], None, in_millis(strike.latest()) + MILLISECOND * 2)
+    let (faults, length) = (vec![strike.failpoint(MILLISECOND)], in_millis(strike.latest()) + MILLISECOND * 2);
+    derived(parent, alarm.point.time, Mutation { faults, length, ..Mutation::default() })
 }
 
 /// Replaces all faults of a run that begin after the time of a failpoint, which is the first of the new ones.
-fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, reads_from: Option<Nanos>, length: Nanos) -> Job {
+fn derived(parent: &Job, time: Nanos, own: Mutation) -> Job {
     let mut faults = parent.mutation.clone().unwrap_or_default().faults;
     faults.retain(|fault| start_of(fault) <= time);
 
     let inherited = faults.len();
-    faults.extend(added);
-    let (steps, prefix) = (Vec::new(), Some(time));
-    let mutation = Mutation { faults, length, steps, prefix, inherited, reads_first: true, reads_from };
+    faults.extend(own.faults);
+    let mutation = Mutation { faults, prefix: Some(time), inherited, reads_first: true, ..own };
     Job { mutation: Some(mutation), ..parent.clone() }
 }
 

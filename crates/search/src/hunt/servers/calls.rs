@@ -20,7 +20,7 @@ const REACH: usize = 64;
 const BUSY_MIN: usize = 4;
 
 /// What a fault at a call can destroy.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stake {
     #[default]
@@ -73,9 +73,9 @@ impl<'a> Calls<'a> {
         // Many runs end as their server restarts. It would recover in the same way if the faults went on.
         let mut end = drawn.scenario().file.run.length;
         let served = requests.rows.iter().find(|request| request.outcome == Outcome::Ok && request.arrival >= end);
-        end = served
-            .filter(|_| job.mutation.as_ref().is_some_and(|it| it.reads_first))
-            .map_or(end, |request| request.end);
+        // No branch gets beyond a length that the user has set.
+        let has_ended_early = job.mutation.as_ref().is_some_and(|it| it.reads_first && it.length == end);
+        end = served.filter(|_| has_ended_early).map_or(end, |request| request.end);
 
         let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
         let all_writes = requests.rows.iter().filter(|request| Some(request.kind) != reading);

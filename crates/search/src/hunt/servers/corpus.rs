@@ -1,19 +1,20 @@
 //! All places that a hunt has covered, with runs that reach them. Each pair of a place and a fault gets one try before
-//! any gets a second, and rare places come first.
+//! any gets a second, and rare places come first. A branch whose failpoint has not struck is no try.
 
-use super::blows::{Blow, Class};
+use super::blows::{BLOWS_MAX, Blow, Class};
 use super::calls::Stake;
 use super::cluster::Cluster;
 use super::coverage::{Coverage, CoveredPlace, InjectionPoint, InjectionPoints};
 use super::mutation::{end_of, start_of};
+use super::pairs::{Aim, Tries};
 use super::steps::Step;
 use crate::hunt::PlaceCount;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::{pick, rarity, weighted_index};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::places::PlaceId;
+use splitbrain_core::node::failpoints::FailpointAction;
+use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
-use splitbrain_engine::faults::declared::Kind;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -41,9 +42,9 @@ pub struct Corpus {
 struct PlaceState {
     about: String,
     summary: Acquaintance,
-    /// The number of branches for it. They take its faults in turn.
-    tries: usize,
-    /// The same for each operation and action that has preceded the call.
+    /// By the rank of the fault.
+    tries: [Tries; BLOWS_MAX],
+    /// The number of its branches for each operation and action that has preceded the call.
     tries_after: SortedMap<String, u64>,
     /// Some runs that reach it, with the newest first.
     entries: VecDeque<Entry>,
@@ -69,9 +70,17 @@ pub struct Entry {
     pub points: InjectionPoints,
     /// See [`Coverage::pace`].
     pub pace: Option<Nanos>,
+    /// The number of its branches whose failpoint has not struck.
+    misses: u32,
 }
 
 impl Entry {
+    /// After a failed sync, a plan could restart the server and then cut its power, which hardly any server survives.
+    fn allows(&self, blow: Blow, cluster: &Cluster) -> bool {
+        let fails_sync = blow.action == FailpointAction::Error && self.points.own.call == CallKind::Sync;
+        !fails_sync || self.job.plan == cluster.short
+    }
+
     /// Further cuts could then leave no majority at all.
     fn is_during_fault(&self) -> bool {
         let InjectionPoint { armed_at, time, .. } = self.points.own;
@@ -85,32 +94,51 @@ pub struct Target<'a> {
     pub entry: &'a Entry,
     pub blow: Blow,
     pub is_first_try: bool,
+    pub aim: Aim,
 }
 
 /// How far a place has got through its faults.
 #[derive(Clone, Copy)]
 struct Progress {
     class: Class,
-    /// The number of tries that all of them have had.
-    round: usize,
-    /// The index of the next one.
+    /// The number of turns that all of them have had.
+    round: u32,
+    /// The next one.
+    blow: Blow,
     rank: usize,
-    faults: usize,
+    /// The number of those before it that the cluster must survive.
+    position: usize,
 }
 
 impl PlaceState {
+    /// Returns `None` unless a branch can reach it.
+    fn class(&self) -> Option<Class> {
+        self.entries.front().map(|entry| Class::of(entry.points.own.call))
+    }
+
     fn progress(&self, cluster: &Cluster) -> Option<Progress> {
-        let class = Class::of(self.entries.front()?.points.own.call);
-        let faults = class.blows(cluster).count();
-        Some(Progress { class, round: self.tries / faults, rank: self.tries % faults, faults })
+        let class = self.class()?;
+        let possible = class.blows(cluster).filter(|(_, blow)| self.entries.iter().any(|it| it.allows(*blow, cluster)));
+        let (position, (rank, blow)) = possible.enumerate().min_by_key(|(_, (rank, _))| self.tries[*rank].round())?;
+        Some(Progress { class, round: self.tries[rank].round(), blow, rank, position })
+    }
+
+    /// Notes the result of a branch from the run with this seed.
+    fn end_try(&mut self, aim: Aim, seed: u64, has_struck: bool) {
+        if let Some(tries) = self.tries.get_mut(aim.rank).filter(|_| aim.stake == self.stake) {
+            tries.end(has_struck);
+        }
+
+        let parents = self.entries.iter_mut().filter(|it| it.job.seed == seed && it.points.own.time == aim.time);
+        parents.for_each(|entry| entry.misses += u32::from(!has_struck));
     }
 
     /// Rare places come first. So do the few at which every write reaches the disk, because all data depends on them.
-    fn promise(&self, rank: usize) -> u64 {
+    fn promise(&self, position: usize) -> u64 {
         let weight = if self.stake > Stake::Nothing { WEIGHT_OF_DATA } else { 1 };
         let stores = |entry: &Entry| entry.points.is_busy && Class::of(entry.points.own.call).changes_disk();
         let runs = if self.entries.iter().any(stores) { 1 } else { self.summary.runs };
-        1 + weight * rarity(runs).isqrt() * 64 / (1 + rank as u64).pow(2)
+        1 + weight * rarity(runs).isqrt() * 64 / (1 + position as u64).pow(2)
     }
 
     /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
@@ -120,9 +148,10 @@ impl PlaceState {
         let hides_loss = |entry @ Entry { points, .. }: &Entry| {
             blow.is_prompt.then_some([points.answered.is_none(), entry.is_during_fault(), !points.is_sole_write])
         };
-        let rank = |entry: &Entry| (entry.job.plan != cluster.short, hides_loss(entry), tries(entry));
-        let least = self.entries.iter().map(rank).min();
-        let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(rank(entry)) == least).collect();
+        let rank = |entry: &Entry| (entry.misses, entry.job.plan != cluster.short, hides_loss(entry), tries(entry));
+        let possible = self.entries.iter().filter(|entry| entry.allows(blow, cluster));
+        let least = possible.clone().map(rank).min();
+        let fresh: Vec<&Entry> = possible.filter(|entry| Some(rank(entry)) == least).collect();
 
         let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), |entry| entry.points.own.time);
         *self.tries_after.entry(entry.points.after.clone()).or_default() += 1;
@@ -133,7 +162,7 @@ impl PlaceState {
     fn add_entry(&mut self, entry: Entry) {
         if entry.points.stake > self.stake {
             self.entries.clear();
-            (self.stake, self.tries) = (entry.points.stake, 0);
+            (self.stake, self.tries) = (entry.points.stake, Default::default());
         }
         if entry.points.stake < self.stake {
             return;
@@ -151,13 +180,14 @@ impl PlaceState {
 
 impl Corpus {
     pub fn count(&self, cluster: &Cluster) -> PlaceCount {
-        let faults = self.places.values().filter_map(|state| Some((state.tries, state.progress(cluster)?.faults)));
+        let classes = self.places.values().filter_map(PlaceState::class);
+        let tries = self.places.values().flat_map(|state| state.tries);
         PlaceCount {
             seen: self.places.len(),
             hit: self.injected.len(),
             branches: self.branches,
-            pairs: faults.clone().map(|(_, faults)| faults).sum(),
-            pairs_tried: Some(faults.map(|(tries, faults)| tries.min(faults)).sum()),
+            pairs: classes.map(|class| class.blows(cluster).count()).sum(),
+            pairs_tried: Some(tries.filter(|tries| tries.has_struck).count()),
             crash_states: self.crash_states,
         }
     }
@@ -166,7 +196,7 @@ impl Corpus {
     pub fn never_hit(&self) -> Vec<String> {
         let mut missed = Vec::from_iter(self.places.iter().filter(|(place, _)| !self.injected.contains(place)));
         missed.compact_sort_by_key(|(_, state)| {
-            let changes_disk = state.entries.front().is_some_and(|it| Class::of(it.points.own.call).changes_disk());
+            let changes_disk = state.class().is_some_and(Class::changes_disk);
             (state.entries.is_empty(), !changes_disk, state.stake == Stake::Nothing, state.summary.runs)
         });
         let line = |(place, state): (&PlaceId, &PlaceState)| {
@@ -187,10 +217,13 @@ impl Corpus {
         self.branches += u64::from(job.prefix().is_some());
         self.crash_states += coverage.restarts.count;
 
-        // A failpoint that has missed would strike in a longer run, and take the call of the next one.
-        let faults = job.mutation.iter().flat_map(|mutation| &mutation.faults);
-        let has_missed = faults.filter(|it| matches!(it.kind, Kind::Failpoint(_))).count() > coverage.injections.len();
-        let can_branch = has_passed && coverage.allows_injection() && !has_missed;
+        if let Some(aim) = job.mutation.as_ref().and_then(|mutation| mutation.aim)
+            && let Some(state) = self.places.get_mut(&aim.place)
+        {
+            state.end_try(aim, job.seed, !coverage.has_missed);
+        }
+
+        let can_branch = has_passed && coverage.allows_injection();
         let short_run = job.mutation.as_ref().filter(|mutation| mutation.prefix.is_none());
         let (job, known) = (Arc::new(job.clone()), self.places.len());
 
@@ -202,7 +235,7 @@ impl Corpus {
 
             let has_data = points.stake > Stake::Nothing;
             if can_branch {
-                state.add_entry(Entry { job: job.clone(), points, pace: coverage.pace });
+                state.add_entry(Entry { job: job.clone(), points, pace: coverage.pace, misses: 0 });
             }
             if has_data && let Some(short_run) = short_run {
                 if state.short_runs == 0 || short_run.steps.len() <= state.steps.len() {
@@ -237,18 +270,20 @@ impl Corpus {
         // Chance decides only between places that are nearly equal.
         let of_class = due.into_iter().filter(|(.., progress)| progress.class == class);
         let scored =
-            of_class.map(|(place, state, it)| (state.promise(it.rank) * (64 + draws.below(64)), place, it.rank));
-        let (_, place, rank) = scored.max()?;
+            of_class.map(|(place, state, it)| (state.promise(it.position) * (64 + draws.below(64)), place, it));
+        let (_, place, Progress { blow, rank, .. }) = scored.max_by_key(|(score, ..)| *score)?;
 
         let state = self.places.get_mut(&place)?;
-        state.tries += 1;
-        let blow = class.blows(cluster).nth(rank)?;
-        Some(Target { entry: state.choose_entry(blow, cluster, draws), blow, is_first_try: round == 0 })
+        let is_first_try = round == 0;
+        state.tries[rank].begin();
+        let entry = state.choose_entry(blow, cluster, draws);
+        let aim = Aim { place, rank, stake: entry.points.stake, time: entry.points.own.time };
+        Some(Target { entry, blow, is_first_try, aim })
     }
 
     /// Chooses an episode that has made a server do something rare to its files, such as installing a snapshot.
     pub fn rare_episode(&self, draws: &mut Stream) -> Option<Vec<Step>> {
-        let weight = |state: &PlaceState| match state.entries.front().map(|entry| Class::of(entry.points.own.call)) {
+        let weight = |state: &PlaceState| match state.class() {
             Some(Class::Metadata | Class::Sync) if !state.steps.is_empty() => rarity(state.short_runs),
             _ => 0,
         };

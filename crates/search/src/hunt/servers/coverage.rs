@@ -20,6 +20,9 @@ pub struct Coverage {
     pub places: Vec<CoveredPlace>,
     #[serde(rename = "hits")]
     pub injections: Vec<Injection>,
+    /// Whether a failpoint that the hunt has added has not struck.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_missed: bool,
     /// The usual time between two acknowledged writes.
     #[serde(default)]
     pub pace: Option<Nanos>,
@@ -162,9 +165,11 @@ impl Coverage {
         self.injections.iter().enumerate().filter_map(line).collect()
     }
 
-    /// After an error, a server may fail in ways that nobody would call a bug.
+    /// After an error, a server may fail in ways that nobody would call a bug. A failpoint that has missed would strike
+    /// in a longer run, and take the call of the next one.
     pub(super) fn allows_injection(&self) -> bool {
-        self.injections.len() < DEPTH_MAX && self.injections.iter().all(|it| it.action != FailpointAction::Error)
+        let has_error = self.injections.iter().any(|it| it.action == FailpointAction::Error);
+        self.injections.len() < DEPTH_MAX && !has_error && !self.has_missed
     }
 }
 

@@ -6,7 +6,8 @@ use crate::hunt::Hunt;
 use crate::hunt::job::{Job, RunResult, failure_of};
 use crate::hunt::strategy::Strategy;
 use splitbrain_core::node::{Digest, Purpose, Stream};
-use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::faults::declared::{Fault, Kind};
+use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_results::Record;
 use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
 use std::sync::PoisonError;
@@ -59,6 +60,7 @@ impl Servers<'_> {
         // Branches share their seed, but should not sample the same calls.
         let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
         let mut coverage = Coverage::of(job, seen, &self.known, draws);
+        coverage.has_missed = has_missed(job, &drawn.scenario().file.faults, summary);
 
         match failure_of(drawn, finished) {
             None if coverage.allows_injection() && !matches!(summary.ending, Ending::Undecided(_)) => {
@@ -78,6 +80,13 @@ impl Servers<'_> {
         }
         coverage
     }
+}
+
+/// See [`Coverage::has_missed`]. `all` has the faults that the run has got, which include those of the user.
+fn has_missed(job: &Job, all: &[Fault], summary: &Summary) -> bool {
+    let has_struck = |own: &Fault| all.iter().zip(&summary.faults).any(|(it, count)| it == own && count.effective > 0);
+    let mut added = job.mutation.iter().flat_map(|mutation| &mutation.faults);
+    added.any(|fault| matches!(fault.kind, Kind::Failpoint(_)) && !has_struck(fault))
 }
 
 /// Returns the second run of a seed, with its differences from the first.

@@ -1,6 +1,7 @@
 //! What a hunt adds to the variant of a seed. It becomes overrides, so one command repeats the run without the hunt.
 
 use super::MILLISECOND;
+use super::pairs::Aim;
 use super::steps::Step;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -22,6 +23,9 @@ pub struct Mutation {
     /// The number of faults that it has from that run. Its own failpoint follows them.
     #[serde(default)]
     pub inherited: usize,
+    /// The pair that this failpoint tries, unless it confirms an alarm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub aim: Option<Aim>,
     /// Whether its last writes must wait for reads, because they may follow a failpoint at once.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub reads_first: bool,

@@ -2,7 +2,7 @@
 //! need at most three events (Yuan et al. 2014, "Simple Testing Can Prevent Most Critical Failures").
 
 use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM, Tenths};
-use super::mutation::{Mutation, start_of};
+use super::mutation::{Mutation, end_of, start_of};
 use super::{MILLISECOND, in_millis};
 use crate::hunt::strategy::pick;
 use Begins::{After, During, Later};
@@ -210,6 +210,11 @@ impl Cluster {
         let last = timed.last().filter(|last| restarts_all(last.step) && last.at + last.length == end);
         let last = last.filter(|_| pick(&[true, true, false], draws));
         let length = last.map_or(end + self.aftermath(), |last| last.at + MILLISECOND);
+
+        // The end repairs all faults. A branch goes on, and finds the same recovery only if they end there by themselves.
+        for fault in faults.iter_mut().filter(|fault| self.fixed_length.is_none() && end_of(fault) > length) {
+            *fault = fault.clone().lasting(length.saturating_sub(start_of(fault)));
+        }
 
         // A fault after the end that the user has set would never occur.
         if let Some(fixed) = self.fixed_length.filter(|fixed| faults.iter().any(|fault| start_of(fault) >= *fixed)) {
