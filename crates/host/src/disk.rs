@@ -91,10 +91,8 @@ impl Image {
 }
 
 fn fingerprint(tree: &Tree, inode: Inode) -> u128 {
-    let content = tree.content(inode);
-    let pages = Vec::from_iter(content.pages().map(|(offset, bytes)| (offset, Digest::of_bytes(bytes))));
     let entries = Vec::from_iter(tree.entries(inode).map(|(name, inode)| (name, fingerprint(tree, inode))));
-    Digest::of(&(inode.is_directory, tree.attributes(inode), content.size(), pages, entries))
+    Digest::of(&(inode.is_directory, tree.attributes(inode), tree.content(inode).fingerprint(), entries))
 }
 
 #[derive(Clone, Hash)]

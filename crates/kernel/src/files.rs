@@ -3,6 +3,7 @@
 use splitbrain_core::node::Digest;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::sync::LazyLock;
 
 pub use crate::cache::{Files, Remains};
 pub use crate::content::{Content, PAGE};
@@ -160,7 +161,7 @@ impl Tree {
     }
 
     pub fn content(&self, file: Inode) -> &Content {
-        static EMPTY: Content = Content::new();
+        static EMPTY: LazyLock<Content> = LazyLock::new(Content::default);
         self.contents.get(&file).unwrap_or(&EMPTY)
     }
 
