@@ -16,6 +16,9 @@ use nix::poll::PollFlags;
 use nix::unistd::Pid;
 use splitbrain_core::node::failpoints::Strike;
 use splitbrain_core::node::places::CallKind;
+use splitbrain_kernel::files::PAGE;
+use std::fs::File;
+use std::io::Read;
 use std::rc::Rc;
 
 pub struct Process {
@@ -202,10 +205,13 @@ pub struct Futex {
 
 /// Returns the values of some lines of a thread's status in `/proc`. Of a list, it returns the last value.
 pub fn status<const N: usize>(thread: Pid, keys: [&str; N], radix: u32) -> [u64; N] {
-    let text = std::fs::read(format!("/proc/{thread}/status")).unwrap_or_default();
-    let text = String::from_utf8_lossy(&text);
+    // The file claims to be empty, so `fs::read` would begin with many small reads.
+    let mut text = Vec::with_capacity(PAGE);
+    let _ = File::open(format!("/proc/{thread}/status")).and_then(|file| file.take(u64::MAX).read_to_end(&mut text));
     keys.map(|key| {
-        let value = text.lines().find_map(|line| line.strip_prefix(key)?.split_whitespace().last());
+        let start = memchr::memmem::find_iter(&text, key).find(|start| text[..*start].ends_with(b"\n"));
+        let line = start.and_then(|start| text[start + key.len()..].split(|byte| *byte == b'\n').next());
+        let value = line.and_then(|line| str::from_utf8(line).ok()?.split_whitespace().last());
         value.and_then(|value| u64::from_str_radix(value, radix).ok()).unwrap_or(0)
     })
 }

@@ -19,6 +19,10 @@ pub fn futex(program: &mut Program, call: &Call) -> Handled {
 
     program.tasks.threads[call.index].activity.has_waited |= call.woken_by.is_some();
     match flags & !(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME) {
+        // The wait is over, so its timeout need not be read again.
+        libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if call.woken_by.is_some() && !call.is_interrupted() => {
+            await_futex(call, futex(ALL_BITS), None)
+        }
         libc::FUTEX_WAIT => {
             let deadline = call.memory.time(fourth, 1)?.map(|time| call.began + time);
             await_futex(call, futex(ALL_BITS), deadline)

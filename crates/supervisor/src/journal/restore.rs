@@ -6,11 +6,11 @@ use crate::times::{FileTimes, Times};
 use nix::libc::{S_IFIFO, S_IFMT, S_IFSOCK};
 use nix::sys::stat::{Mode, SFlag, lstat, mknod};
 use rustix::fs::XattrFlags;
-use splitbrain_kernel::files::{Inode, ROOT, Tree};
+use splitbrain_kernel::files::{Content, Inode, PAGE, ROOT, Tree};
 use std::collections::BTreeMap;
 use std::fs::{self, File, Permissions};
-use std::io;
-use std::os::unix::fs::{FileExt, PermissionsExt};
+use std::io::{self, IoSlice};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 struct Restoration<'a> {
@@ -82,12 +82,24 @@ fn create(path: &Path, inode: Inode, tree: &Tree) -> io::Result<()> {
     match attributes.map(|attributes| attributes.mode & S_IFMT) {
         _ if inode.is_directory => fs::create_dir(path),
         Some(kind @ (S_IFSOCK | S_IFIFO)) => Ok(mknod(path, SFlag::from_bits_retain(kind), Mode::S_IRWXU, 0)?),
-        _ => {
-            let file = File::create_new(path)?;
-            file.set_len(tree.content(inode).size() as u64)?;
-            tree.content(inode).pages().try_for_each(|(offset, bytes)| file.write_all_at(bytes, offset as u64))
+        _ => write_content(&File::create_new(path)?, tree.content(inode)),
+    }
+}
+
+/// Writes adjacent pages in one call, and leaves the holes.
+fn write_content(file: &File, content: &Content) -> io::Result<()> {
+    let (pages, mut end) = (Vec::from_iter(content.pages()), 0);
+    for adjacent in pages.chunk_by(|(one, _), (next, _)| one + PAGE == *next) {
+        let mut buffers = Vec::from_iter(adjacent.iter().map(|(_, bytes)| IoSlice::new(bytes)));
+        let mut rest = &mut buffers[..];
+        (end, _) = adjacent[0];
+        while !rest.is_empty() {
+            let written = rustix::io::pwritev(file, rest, end as u64)?;
+            IoSlice::advance_slices(&mut rest, written);
+            end += written;
         }
     }
+    if end < content.size() { file.set_len(content.size() as u64) } else { Ok(()) }
 }
 
 fn set_attributes(path: &Path, inode: Inode, tree: &Tree) -> io::Result<()> {
