@@ -3,6 +3,7 @@
 
 mod check;
 mod file;
+mod pattern;
 mod placeholders;
 mod plan;
 mod roles;

@@ -2,10 +2,10 @@
 
 use super::Invalid;
 use super::file::{Config, Ready, Role};
+use super::pattern::LinePattern;
 use super::placeholders::{Placeholders, address};
 use super::templates::{self, TestCommand};
 use super::text::{Content, Details, Scalar, Words};
-use regex_lite::Regex;
 use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
@@ -52,8 +52,8 @@ pub struct Plan {
     /// The files of the host of which `files` has copies.
     pub originals: Vec<PathBuf>,
     pub ready_port: Option<u16>,
-    pub ready_line: Option<Regex>,
-    pub facts: Vec<(String, Regex)>,
+    pub ready_line: Option<LinePattern>,
+    pub facts: Vec<(String, LinePattern)>,
 }
 
 /// Returns the entries of `config`, with those of the role in their place.
@@ -119,7 +119,7 @@ impl Plan {
         plan.ready_line = log.map(|text| pattern(names, &text)).transpose().map_err(at("ready"))?;
         for (name, text) in merged(&config.facts, role.map(|role| &role.facts)) {
             let pattern = pattern(names, text).map_err(at("facts"))?;
-            if matches!(name.as_str(), "stored" | "committed") && pattern.captures_len() < 2 {
+            if matches!(name.as_str(), "stored" | "committed") && !pattern.has_group() {
                 return Err(("facts", format!("`{name}` has no group: expected parentheses around the entry's ID")));
             }
             plan.facts.push((name.clone(), pattern));
@@ -238,8 +238,8 @@ fn mounts(names: Placeholders, given: &SortedMap<&String, &String>) -> Result<Ve
     Ok(mounts)
 }
 
-fn pattern(names: Placeholders, text: &str) -> Result<Regex, String> {
-    Regex::new(&names.fill(text)?).map_err(|error| format!("`{text}` is not a regular expression: {error}"))
+fn pattern(names: Placeholders, text: &str) -> Result<LinePattern, String> {
+    LinePattern::new(&names.fill(text)?).map_err(|error| format!("`{text}` is not a regular expression: {error}"))
 }
 
 fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, Vec<u8>), String> {
