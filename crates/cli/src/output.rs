@@ -125,6 +125,7 @@ pub(crate) fn say(line: &str) {
 }
 
 /// Passes on what a program has written to its standard error.
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub(crate) fn say_bytes(bytes: &[u8]) {
     let _ = io::stderr().write_all(bytes);
 }
