@@ -186,6 +186,16 @@ fn a_branch_finds_the_recovery_with_which_its_parent_has_ended() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
+fn a_hexadecimal_number_without_a_digit_makes_no_new_place() {
+    let project = ledger("marks", "marks-requests", json!({}));
+    project.expect("run s.json --show places", 0, "create mark.e ");
+
+    let places = json_of(&project, "hunt s.json --seeds 0..4", 0)["never_hit"].to_string();
+    assert!(places.contains("create mark.* ") && places.matches("create mark.").count() == 1, "{places}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
 fn reads_can_fail_and_the_power_can_fail_after_a_failed_sync() {
     let project = ledger("reads", "takes-error-for-nothing", json!({}));
     let report = project.expect("hunt s.json --no-shrink --seeds 0..80", 1, "error before read currentLog");

@@ -7,9 +7,9 @@ use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Thread};
 use nix::errno::Errno;
+use splitbrain_core::node::NodeId;
 use splitbrain_core::node::failpoints::{FailpointAction, SharedFailpoints, Side, Strike};
 use splitbrain_core::node::places::CallKind;
-use splitbrain_core::node::{Digest, NodeId};
 
 /// What a program has to do with the failpoints of its run.
 #[derive(Default)]
@@ -101,8 +101,8 @@ impl Exposure {
         if let Some(observed) = failpoints.observed.as_ref().filter(|_| kind.is_on_disk()) {
             program.outbox.outputs.push(Output::Reached(observed.calls.len()));
         }
-        let object = Digest::fingerprint(&act.object);
-        failpoints.count_call(node, (place.clone(), object), &|selector| act.matches(&place, selector))
+        let path = kind.is_on_disk().then(|| act.object.clone());
+        failpoints.count_call(node, place.clone(), path, &|selector| act.matches(&place, selector))
     }
 
     fn strike(&mut self, strike: &Strike) -> Option<Blocker> {

@@ -72,6 +72,7 @@ impl Places {
             let id_with = |subject: &String| PlaceId(Digest::fingerprint(&(call, subject, &callers, previous)) as u32);
             let id = id_with(&subject);
             let former_id = if call.is_on_disk() { id_with(&former_form_of_path(&act.object)) } else { id };
+            let site = Digest::fingerprint(&(call, &callers, previous));
 
             // Stored failpoints can have the ID of a place in C++, or its symbols, so both must stay valid.
             let (callers, functions): (Vec<Caller>, Vec<String>) = callers.into_iter().map(Caller::readable).unzip();
@@ -81,7 +82,7 @@ impl Places {
             // An address changes with every build.
             let named: Vec<&str> = telling.into_iter().filter(|name| !name.contains(ADDRESS)).collect();
             let function = (!named.is_empty()).then(|| named.join(CALLED_BY));
-            Arc::new(Place { id, former_id, call, subject, function, functions, context })
+            Arc::new(Place { id, former_id, site, call, subject, function, functions, context })
         };
         self.known.entry(key).or_insert_with(describe).clone()
     }

@@ -5,6 +5,7 @@
 #include <arpa/inet.h>
 #include <err.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -46,6 +47,12 @@ STEP rewrite(void) {
     MUST(fsync(ledger));
 }
 
+STEP mark(long number) {
+    char name[32];
+    sprintf(name, "mark.%lx", number);
+    close(creat(name, 0644));
+}
+
 int main(int count, char **words) {
     mistakes = words + (count > 0);
     MUST(ledger = open("currentLog", O_RDWR | O_CREAT | (has("forgets-at-start") ? O_TRUNC : 0), 0644));
@@ -60,6 +67,7 @@ int main(int count, char **words) {
         int client = accept(listener, NULL, NULL);
         if (read(client, &message, 16) == 16 && message.value) append();
         if (requests % 5 == 0 && has("rewrites-in-place")) rewrite();
+        if (has("marks-requests")) mark(requests);
         look_up();
         send(client, &message, 16, MSG_NOSIGNAL);
         close(client);

@@ -109,8 +109,8 @@ pub struct ObservedCall {
     pub time: Nanos,
     pub node: NodeId,
     pub place: Arc<Place>,
-    /// A hash of its exact path, receiver or line.
-    pub object: u64,
+    /// Its exact path in the data folder.
+    pub path: Option<String>,
 }
 
 /// A call at which a failpoint strikes.
@@ -204,10 +204,11 @@ impl Failpoints {
     pub fn count_call(
         &mut self,
         node: NodeId,
-        (place, object): (Arc<Place>, u64),
+        place: Arc<Place>,
+        path: Option<String>,
         matches: &dyn Fn(&Selector) -> bool,
     ) -> Option<Strike> {
-        let call = ObservedCall { time: self.now, node, place, object };
+        let call = ObservedCall { time: self.now, node, place, path };
         let mut due = None;
         for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
             if armed.spared > 0 {

@@ -90,6 +90,8 @@ pub struct Place {
     pub id: PlaceId,
     /// The ID in failpoints of earlier releases, for which names in camel case were generated ones.
     pub former_id: PlaceId,
+    /// Equal for the places that differ only in their subjects.
+    pub site: u64,
     pub call: CallKind,
     /// The file, the receiver or the log line, without the parts that vary.
     pub subject: String,

@@ -9,6 +9,7 @@
 //! | `shares` | the kind of the next run |
 //! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
 //! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
+//! | `names` | the places that differ only in a generated name |
 //! | `blows`, `pairs`, `branch` | the faults to try at a place; their tries so far; the run that tries one |
 //! | `execution` | one run, and those that check its result |
 //! | `crash_states`, `alarms` | restarts of single nodes, as a filter; the runs that confirm their failures |
@@ -25,6 +26,7 @@ mod coverage;
 mod crash_states;
 mod execution;
 mod mutation;
+mod names;
 mod pairs;
 mod shares;
 mod steps;

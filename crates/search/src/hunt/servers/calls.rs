@@ -212,10 +212,10 @@ impl<'a> Calls<'a> {
 }
 
 /// `writes` has the times of the acknowledgements, in their order.
-fn stakes(calls: &[ObservedCall], writes: &[Nanos]) -> Vec<Stake> {
+fn stakes<'a>(calls: &'a [ObservedCall], writes: &[Nanos]) -> Vec<Stake> {
     let mut first_changes = SortedMap::new();
-    let stake = |call: &ObservedCall| {
-        let file = (call.node, call.object);
+    let stake = |call: &'a ObservedCall| {
+        let file = (call.node, &call.path);
         if Class::of(call.place.call).changes_disk() {
             first_changes.entry(file).or_insert(call.time);
         }

@@ -1,7 +1,7 @@
 //! Executes a run of servers, and those that check its result or find its cause.
 
 use super::calls::Calls;
-use super::{Coverage, Servers, control, crash_states};
+use super::{Coverage, Servers, control, crash_states, names};
 use crate::hunt::Hunt;
 use crate::hunt::job::{Job, RunResult, failure_of};
 use crate::hunt::strategy::Strategy;
@@ -46,6 +46,7 @@ impl Servers<'_> {
             finished.summary.sometimes.forget_needs();
         }
 
+        names::join_generated(&mut finished.observations.places);
         let coverage = self.examine(job, drawn, &finished);
         let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
         record.result.coverage = Some(coverage);
