@@ -124,6 +124,11 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
             faults.extend(majority_with(point.node, target.entry.points.leader, lag, cluster, draws));
             faults[1..].iter().map(end_of).fold(back, Nanos::max)
         }
+        // The call has come later than expected before, so the same branch would miss it again.
+        Sequel::FinalReads if target.entry.misses > 0 && matches!(action, Kill | Crash | CrashAll) => {
+            reads_from = Some(back);
+            back + cluster.aftermath()
+        }
         Sequel::FinalReads if restarts => back + MILLISECOND,
         Sequel::FinalReads | Sequel::Recovery => back + cluster.aftermath(),
     };

@@ -71,7 +71,7 @@ pub struct Entry {
     /// See [`Coverage::pace`].
     pub pace: Option<Nanos>,
     /// The number of its branches whose failpoint has not struck.
-    misses: u32,
+    pub misses: u32,
 }
 
 impl Entry {
