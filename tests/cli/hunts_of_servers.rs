@@ -230,6 +230,14 @@ fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
+fn a_loss_of_the_first_write_has_its_place_in_its_cause() {
+    let changes = json!({ "config": { "durable": false }, "workload": { "mix": { "put": 1 } } });
+    let report = json_of(&ledger("early", "rewrites-once", changes), "hunt s.json --no-shrink --seeds 0..60", 1);
+    assert_eq!(report["failures"][0]["cause"]["site"], "rewrite < main", "{report}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
 fn a_power_failure_is_not_blamed_if_a_kill_is_enough() {
     let report = json_of(&ledger("forgets", "forgets-at-start", json!({})), "hunt s.json --no-shrink", 1);
     assert!(report["failures"][0]["repeat"].to_string().contains("crash"), "{report}");

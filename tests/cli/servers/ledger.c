@@ -67,6 +67,7 @@ int main(int count, char **words) {
         int client = accept(listener, NULL, NULL);
         if (read(client, &message, 16) == 16 && message.value) append();
         if (requests % 5 == 0 && has("rewrites-in-place")) rewrite();
+        if (requests == 2 && lseek(ledger, 0, SEEK_END) == 2 * 4096 && has("rewrites-once")) rewrite();
         if (has("marks-requests")) mark(requests);
         look_up();
         send(client, &message, 16, MSG_NOSIGNAL);

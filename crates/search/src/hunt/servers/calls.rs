@@ -115,6 +115,11 @@ impl<'a> Calls<'a> {
         self.stakes[index] > Stake::Nothing
     }
 
+    /// The call itself may send the first acknowledgement.
+    pub fn has_data_after(&self, index: usize) -> bool {
+        self.has_data(self.following(index).next().unwrap_or(index))
+    }
+
     /// Returns the median time between two acknowledged writes.
     pub fn pace(&self) -> Option<Nanos> {
         let writes = Vec::from_iter(self.landmarks.iter().filter(|it| it.event == Milestone::Acknowledges));

@@ -95,7 +95,7 @@ fn power_failure_instead(branch: &Job, calls: &Calls) -> Option<Job> {
     control(&changed, calls, true)
 }
 
-/// Moves the faults of a branch to an earlier packet of its node, at which there is data to lose too.
+/// Moves the faults of a branch to an earlier packet of its node, after which there is data to lose too.
 fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
     let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
     let (own, time) = (faults.get(*inherited)?, (*prefix)?);
@@ -104,7 +104,7 @@ fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
     let is_ordinary = |index: &usize| {
         let call = &calls.all[*index];
         let is_of_node = own.target == Some(call.node.into());
-        is_of_node && call.place.call == CallKind::Send && call.time + DISTANCE <= time && calls.has_data(*index)
+        is_of_node && call.place.call == CallKind::Send && call.time + DISTANCE <= time && calls.has_data_after(*index)
     };
     let point = &calls.point((0..calls.all.len()).rfind(is_ordinary)?);
     let disk = failpoint.choice.filter(|_| !loses_all).unwrap_or(KEEPS_NOTHING);
