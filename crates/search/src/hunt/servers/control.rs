@@ -1,4 +1,4 @@
-//! Finds the cause of a failure. The control runs of a branch lack its faults, or have them at an earlier call.
+//! Finds the cause of a failure. The control runs of a branch lack its failpoint, or have it at an earlier call.
 
 use super::blows::KEEPS_NOTHING;
 use super::branch::Strike;
@@ -9,7 +9,7 @@ use crate::hunt::cause::{Cause, Severity};
 use crate::hunt::job::Job;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::failpoints::{FailpointAction, Observed, Side};
-use splitbrain_core::node::places::CallKind;
+use splitbrain_core::node::places::{CallKind, Place};
 use splitbrain_engine::faults::declared::{Failpoint, Fault, Kill, Kind, Length};
 use splitbrain_engine::observe::summary::Summary;
 
@@ -26,16 +26,19 @@ pub fn cause_of(
     let own = job.prefix().and_then(|prefix| observed.strikes.last().filter(|strike| strike.call.time >= prefix));
     let is_error = own.is_some_and(|strike| strike.action == FailpointAction::Error);
     let needs_place = own.is_some_and(|strike| {
+        // The faults before and after the failpoint may be enough.
+        if without_own_failpoint(job).is_some_and(|control| !passes(&control)) {
+            return false;
+        }
+        // No other call can fail in the same way.
         if is_error {
-            // No other call can fail in the same way, but the faults after an error may be enough.
-            let controls = [without_own_faults(job, 1), power_failure_instead(job, calls)];
-            return controls.iter().flatten().all(&passes);
+            return power_failure_instead(job, calls).is_none_or(|control| passes(&control));
         }
 
         // A power failure that spares some changes can pass by luck.
         let losses: &[bool] = if strike.action.is_power_failure() { &[true, false] } else { &[false] };
         let has_passed = |loses_all: &bool| control(job, calls, *loses_all).is_some_and(|control| passes(&control));
-        without_own_faults(job, usize::MAX).is_none_or(|control| passes(&control)) && losses.iter().all(has_passed)
+        losses.iter().all(has_passed)
     });
 
     let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
@@ -44,11 +47,17 @@ pub fn cause_of(
     if fault == Severity::PowerFailure && with_kills(job, faults).is_some_and(|control| !passes(&control)) {
         fault = Severity::Kill;
     }
-    let site = own.filter(|_| needs_place).map(|strike| {
-        let place = &strike.call.place;
-        place.function.clone().unwrap_or_else(|| place.subject.clone())
-    });
-    Cause { fault, site }
+    Cause { fault, site: own.filter(|_| needs_place).map(|strike| site_of(&strike.call.place)) }
+}
+
+/// All calls in one function, or else on one file, are one site.
+fn site_of(Place { function, call, subject, .. }: &Place) -> String {
+    match function {
+        Some(function) => function.clone(),
+        None if subject == "." => "the data folder".to_owned(),
+        None if call.is_on_disk() => format!("the path `{subject}`"),
+        None => format!("a {} {subject}", call.word()),
+    }
 }
 
 /// Replaces each power failure with a kill, unless the run has one that the hunt has not added.
@@ -74,12 +83,11 @@ fn with_kills(job: &Job, all: &[Fault]) -> Option<Job> {
     Some(control)
 }
 
-/// Removes the first `count` of them. A branch may only reveal what an inherited fault has done, because it reads
-/// before the next write.
-fn without_own_faults(branch: &Job, count: usize) -> Option<Job> {
+/// A branch may only reveal what an inherited fault has done, because it reads before the next write.
+fn without_own_failpoint(branch: &Job) -> Option<Job> {
     let mut control = branch.clone();
     let mutation = control.mutation.as_mut()?;
-    mutation.faults.drain(mutation.inherited..mutation.inherited.saturating_add(count).min(mutation.faults.len()));
+    mutation.faults.remove(mutation.inherited);
     Some(control)
 }
 
