@@ -64,6 +64,11 @@ pub fn text(
     }
     lines.extend(hunt.places.into_iter().flat_map(coverage));
     lines.extend(hunt.cold_starts.iter().map(|sentence| format!("slow       {sentence}")));
+    for check in &hunt.skipped_checks {
+        lines.push(format!(
+            "excepted   `{check}` in later runs, because it has failed often and could hide other failures"
+        ));
+    }
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));

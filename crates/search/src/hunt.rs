@@ -127,6 +127,8 @@ pub struct Hunt<'r> {
     pub never_hit: Vec<String>,
     /// Sentences about the slow starts that no snapshot can replace.
     pub cold_starts: Vec<String>,
+    /// The checks that some runs have left out, because they had failed often.
+    pub skipped_checks: Vec<String>,
     /// The indexes of the plans that mean nothing for the cluster.
     pub skipped_plans: Vec<usize>,
     /// The number of kinds of faults that a hunt for servers has not got to in its short runs.

@@ -271,6 +271,13 @@ impl Strategy for Servers<'_> {
         let has_new_place = self.corpus.add(job, coverage, has_passed);
         self.update_figures(hunt);
 
+        // Not every scenario allows the exception.
+        for check in &job.except {
+            if !hunt.skipped_checks.contains(check) && self.draw(job).scenario().file.expect.except.contains(check) {
+                hunt.skipped_checks.push(check.clone());
+            }
+        }
+
         // A merge has chosen no runs.
         if let Some(turn) = self.turns.pop_front() {
             let has_new_pair = turn == Turn::Branch && self.corpus.has_untried_pairs(&self.cluster);
