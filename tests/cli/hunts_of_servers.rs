@@ -186,9 +186,10 @@ fn a_branch_finds_the_recovery_with_which_its_parent_has_ended() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn a_hexadecimal_number_without_a_digit_makes_no_new_place() {
+fn a_generated_name_without_a_digit_makes_no_new_place() {
     let project = ledger("marks", "marks-requests", json!({}));
-    project.expect("run s.json --show places", 0, "create mark.e ");
+    let table = project.expect("run s.json --show places", 0, "create mark.e ");
+    assert!(table.contains("remove draft.* ") && table.matches("draft.").count() == 2, "{table}");
 
     let places = json_of(&project, "hunt s.json --seeds 0..4", 0)["never_hit"].to_string();
     assert!(places.contains("create mark.* ") && places.matches("create mark.").count() == 1, "{places}");
@@ -234,6 +235,13 @@ fn a_loss_of_the_first_write_has_its_place_in_its_cause() {
     let changes = json!({ "config": { "durable": false }, "workload": { "mix": { "put": 1 } } });
     let report = json_of(&ledger("early", "rewrites-once", changes), "hunt s.json --no-shrink --seeds 0..60", 1);
     assert_eq!(report["failures"][0]["cause"]["site"], "rewrite < main", "{report}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_report_names_the_check_that_the_hunt_has_left_out() {
+    let project = ledger("frequent", "forgets-at-start", json!({ "config": { "durable": false } }));
+    project.expect("hunt s.json --all --seeds 0..30", 1, "excepted   `linearizable` in later runs");
 }
 
 #[test]

@@ -7,9 +7,9 @@ use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Thread};
 use nix::errno::Errno;
-use splitbrain_core::node::NodeId;
 use splitbrain_core::node::failpoints::{FailpointAction, SharedFailpoints, Side, Strike};
 use splitbrain_core::node::places::CallKind;
+use splitbrain_core::node::{Digest, NodeId};
 
 /// What a program has to do with the failpoints of its run.
 #[derive(Default)]
@@ -50,6 +50,12 @@ impl Exposure {
             return None;
         }
         let kind = kind_of(program, call)?;
+        // A failpoint that is armed later must find the same places.
+        if call.creates_temporary_file() {
+            let path = act_of(program, call, kind).map(|act| Digest::fingerprint(&act.object));
+            self.failpoints.borrow_mut().temporary_files.extend(path);
+        }
+
         let due = self.count_call(program, node, call, kind);
         let thread = &mut program.tasks.threads[call.index];
         // Reads are seen only while they are needed, so no place may depend on them.
@@ -95,7 +101,9 @@ impl Exposure {
         let act = act_of(program, call, kind)?;
         let thread = &program.tasks.threads[call.index];
         let process = program.tasks.processes.iter_mut().find(|process| process.id == call.process)?;
-        let place = process.places.get_or_insert_with(|| Places::of(thread)).find(&act, thread);
+        let is_temporary =
+            kind.is_on_disk() && self.failpoints.borrow().temporary_files.contains(&Digest::fingerprint(&act.object));
+        let place = process.places.get_or_insert_with(|| Places::of(thread)).find(&act, is_temporary, thread);
 
         let mut failpoints = self.failpoints.borrow_mut();
         if let Some(observed) = failpoints.observed.as_ref().filter(|_| kind.is_on_disk()) {

@@ -6,7 +6,7 @@ use crate::thread::Thread;
 use cpp_demangle::DemangleOptions;
 use splitbrain_core::node::failpoints::{CALLED_BY, Selector, has_callers};
 use splitbrain_core::node::places::{
-    CallKind, Place, PlaceId, form_of_line, form_of_path, former_form_of_path, matches_pattern,
+    CallKind, Place, PlaceId, form_of_line, form_of_path, form_of_temporary_path, former_form_of_path, matches_pattern,
 };
 use splitbrain_core::node::{Digest, SortedMap};
 use std::sync::Arc;
@@ -26,10 +26,11 @@ pub struct Act {
 
 impl Act {
     /// Returns the object without the parts that vary.
-    fn subject(&self) -> String {
+    fn subject(&self, is_temporary: bool) -> String {
         match self.call {
             CallKind::Send => self.object.clone(),
             CallKind::Log => format!("\"{}\"", form_of_line(&self.object)),
+            _ if is_temporary => form_of_temporary_path(&self.object),
             _ => form_of_path(&self.object),
         }
     }
@@ -57,21 +58,22 @@ impl Places {
         Places { code: Code::of(thread.id), known: SortedMap::new() }
     }
 
-    pub fn find(&mut self, act: &Act, thread: &Thread) -> Arc<Place> {
+    pub fn find(&mut self, act: &Act, is_temporary: bool, thread: &Thread) -> Arc<Place> {
         let registers = &thread.call.as_ref().expect("the thread has stopped before a call").registers;
         let stack = self.code.unwind(Memory(thread.id), registers);
 
         // A log line tells its place by itself.
         let previous = thread.last_act.filter(|_| stack.is_empty() && act.call != CallKind::Log);
-        let (call, subject) = (act.call, act.subject());
+        let (call, subject) = (act.call, act.subject(is_temporary));
+        let former_subject = call.is_on_disk().then(|| former_form_of_path(&act.object));
 
-        let key = Digest::fingerprint(&(call, &subject, &stack, previous));
+        let key = Digest::fingerprint(&(call, &subject, &former_subject, &stack, previous));
         let describe = || {
             let callers: Vec<Caller> =
                 stack.iter().filter_map(|address| self.code.frame(*address)).map(Caller::of).collect();
             let id_with = |subject: &String| PlaceId(Digest::fingerprint(&(call, subject, &callers, previous)) as u32);
             let id = id_with(&subject);
-            let former_id = if call.is_on_disk() { id_with(&former_form_of_path(&act.object)) } else { id };
+            let former_id = former_subject.as_ref().map_or(id, id_with);
             let site = Digest::fingerprint(&(call, &callers, previous));
 
             // Stored failpoints can have the ID of a place in C++, or its symbols, so both must stay valid.

@@ -51,6 +51,11 @@ STEP mark(long number) {
     char name[32];
     sprintf(name, "mark.%lx", number);
     close(creat(name, 0644));
+
+    // Python's `tempfile` can draw such names.
+    sprintf(name, "draft.qw%c_z%cfa", (int)('a' + number % 26), (int)('a' + number / 26 % 26));
+    close(open(name, O_RDWR | O_CREAT | O_EXCL, 0600));
+    unlink(name);
 }
 
 int main(int count, char **words) {

@@ -4,7 +4,7 @@
 //! Arming is no step of a node, so a run stays exactly the same until a failpoint strikes.
 
 use super::places::{CallKind, Place, PlaceId};
-use super::{Nanos, NodeId};
+use super::{Nanos, NodeId, SortedSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
@@ -185,6 +185,8 @@ pub struct Failpoints {
     pub holding: BTreeSet<usize>,
     /// For each node that has lost power at a failpoint, the number that selects what its disk has kept.
     pub disk_states: BTreeMap<NodeId, u32>,
+    /// The hashes of the paths that servers have created as mkstemp(3) does.
+    pub temporary_files: SortedSet<u64>,
     pub observed: Option<Observed>,
 }
 

@@ -88,7 +88,7 @@ impl TryFrom<String> for PlaceId {
 #[derive(Debug)]
 pub struct Place {
     pub id: PlaceId,
-    /// The ID in failpoints of earlier releases, for which names in camel case were generated ones.
+    /// The ID in failpoints of earlier releases, which had other rules for generated names.
     pub former_id: PlaceId,
     /// Equal for the places that differ only in their subjects.
     pub site: u64,
@@ -159,6 +159,21 @@ pub fn form_of_path(path: &str) -> String {
     form_with(path, |name| is_word(name) || is_camel_case(name))
 }
 
+/// Does the same for a file from mkstemp(3) or the like. Its random part can consist of plain letters and `_`.
+pub fn form_of_temporary_path(path: &str) -> String {
+    const RANDOM_MIN: usize = 6;
+
+    let (folder, name) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    let mut form = folder.to_owned();
+    for piece in name.split_inclusive(is_separator) {
+        let part = piece.trim_end_matches(is_separator);
+        form += if part.len() < RANDOM_MIN { part } else { "*" };
+        form += &piece[part.len()..];
+    }
+    form_of_path(&form)
+}
+
 /// See [`Place::former_id`].
 pub fn former_form_of_path(path: &str) -> String {
     form_with(path, is_word)
@@ -202,6 +217,8 @@ mod tests {
         assert_eq!(form_of_path("$SYS/S-yrzKKRBu/MANIFEST-7/été"), "$SYS/S-*/MANIFEST-*/été");
         assert_eq!(form_of_path("currentEpoch.tmp/RaftLog/tmp.aXbqYw"), "currentEpoch.tmp/RaftLog/tmp.*");
         assert_eq!(former_form_of_path("currentEpoch.tmp"), "*.tmp");
+        assert_eq!(form_of_temporary_path("storage/7/.state-k2_xzqpa.new"), "storage/*/.state-*.new");
+        assert_eq!(form_of_temporary_path("tmpqwhzkfan"), "*");
 
         assert_eq!(
             form_of_line("2025-01-01 I | raft: 8e9e became leader at term 2\nnext"),

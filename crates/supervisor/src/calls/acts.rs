@@ -22,6 +22,17 @@ impl Call {
         )
     }
 
+    /// Returns whether it has the flags and the mode of mkstemp(3), which other languages use too.
+    pub fn creates_temporary_file(&self) -> bool {
+        const FLAGS: i32 = libc::O_RDWR | O_CREAT | libc::O_EXCL;
+        match (self.number, self.arguments) {
+            (libc::SYS_open, [_, flags, mode, ..]) | (libc::SYS_openat, [_, _, flags, mode, ..]) => {
+                flags as i32 & FLAGS == FLAGS && mode as u32 == 0o600
+            }
+            _ => false,
+        }
+    }
+
     /// Returns the descriptor that a call writes to, or else its first one.
     fn destination(&self) -> u64 {
         self.arguments[if matches!(self.number, libc::SYS_splice | libc::SYS_copy_file_range) { 2 } else { 0 }]

@@ -8,7 +8,7 @@ use crate::hunt::strategy::pick;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::failpoints::{Landmark, Milestone, ObservedCall};
-use splitbrain_core::node::places::{CallKind, Place, PlaceId};
+use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, Stream};
 use splitbrain_engine::observe::requests::Outcome;
 use splitbrain_scenario::{Observations, Runnable};
@@ -194,8 +194,9 @@ impl<'a> Calls<'a> {
     pub fn point(&self, index: usize) -> InjectionPoint {
         let ObservedCall { time, node, ref place, .. } = self.all[index];
         let name = Name::of(place);
-        let is_alike = |other: &Place| other.id == place.id || other.call == place.call && name.fits(other);
-        let same = self.all[..index].iter().rev().filter(|other| other.node == node && is_alike(&other.place));
+        let is_alike =
+            |other: &ObservedCall| other.place.id == place.id || other.place.call == place.call && name.fits(other);
+        let same = self.all[..index].iter().rev().filter(|other| other.node == node && is_alike(other));
 
         // Halfway between two calls, the failpoint still finds the second one when shrinking shifts their times.
         let previous = same.clone().map(|other| other.time).find(|other| *other < in_millis(time)).unwrap_or_default();

@@ -7,7 +7,7 @@ use super::crash_states::Restarts;
 use crate::hunt::cause::Cause;
 use crate::hunt::job::Job;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{FailpointAction, Observed, Strike, has_callers};
+use splitbrain_core::node::failpoints::{FailpointAction, Observed, ObservedCall, Strike, has_callers};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId, matches_pattern};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, Stream};
 
@@ -106,8 +106,8 @@ impl Name {
         }
     }
 
-    pub fn fits(&self, place: &Place) -> bool {
-        self.file.as_ref().is_none_or(|file| matches_pattern(file, &place.subject))
+    pub fn fits(&self, ObservedCall { place, path, .. }: &ObservedCall) -> bool {
+        self.file.as_ref().is_none_or(|file| path.as_ref().is_some_and(|path| matches_pattern(file, path)))
             && self.line.as_ref().is_none_or(|line| place.subject.contains(line))
             && self.function.as_ref().is_none_or(|function| has_callers(function, &place.functions))
     }
