@@ -211,7 +211,7 @@ impl Cluster {
         let last = last.filter(|_| pick(&[true, true, false], draws));
         let length = last.map_or(end + self.aftermath(), |last| last.at + MILLISECOND);
 
-        // The end repairs all faults. A branch goes on, and finds the same recovery only if they end there by themselves.
+        // The end repairs all faults. A branch goes on, and finds the same recovery only if they end by themselves.
         for fault in faults.iter_mut().filter(|fault| self.fixed_length.is_none() && end_of(fault) > length) {
             *fault = fault.clone().lasting(length.saturating_sub(start_of(fault)));
         }
