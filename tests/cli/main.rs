@@ -68,6 +68,7 @@ mod services;
 mod shards;
 mod shrinking;
 mod site;
+mod starts_of_servers;
 mod stories;
 mod supervised;
 mod terminal;
