@@ -122,3 +122,23 @@ fn later_runs_use_the_snapshots_of_drivers_and_of_clusters() {
         assert_eq!(results.len(), 1, "{name}");
     }
 }
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_failure_that_a_cold_start_does_not_repeat_accuses_nobody() {
+    let project = ledger("unsteady", "forgets-at-start", json!({}));
+    let start = r#"cat "$(dirname "$0")/counter" >seen; exec "$(dirname "$0")/ledger" forgets-at-start"#;
+    let project = project.with("start", start).with("counter", "");
+    let hunt = |code, part| project.expect("hunt s.json --all --seeds 0..8 --set config.command=./start", code, part);
+    hunt(1, "a restart without a power failure is enough");
+
+    std::thread::scope(|scope| {
+        let hunter = scope.spawn(|| hunt(6, "violated determinism"));
+        for count in (0_u64..).take_while(|_| !hunter.is_finished()) {
+            std::fs::write(project.0.join("next"), count.to_string()).unwrap();
+            std::fs::rename(project.0.join("next"), project.0.join("counter")).unwrap();
+            std::thread::sleep(std::time::Duration::from_millis(1));
+        }
+        assert!(!hunter.join().unwrap().contains("  cause  "));
+    });
+}

@@ -56,6 +56,6 @@ pub use replay::{Replay, Replayed};
 pub use run::AnyRun;
 pub use runnable::{Finished, Runnable, Seeded};
 pub use spelling::{SHORT_NAMES, protocol_meant};
-pub use twice::{Difference, Parting, Twice};
+pub use twice::{Difference, Parting, Twice, is_worth_repeating};
 pub use vacuous::true_at_start;
 pub use verdict::{Verdict, VerdictKind, broken_bounds, forbidden_fact};

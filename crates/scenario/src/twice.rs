@@ -3,7 +3,7 @@
 
 use crate::run::AnyRun;
 use crate::{Finished, Prepared, Repeat, RunOptions, Runnable, Verdict, VerdictKind};
-use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 
@@ -61,6 +61,11 @@ const PAIRS_MAX: u32 = 32;
 /// A second run of up to this many steps takes hardly longer than the start of the nodes.
 const SHORT_RUN_STEPS: u64 = 1000;
 
+/// Returns whether a run is short or has not passed. Then even nodes that seldom differ should run again.
+pub fn is_worth_repeating(summary: &Summary, verdict: &Verdict) -> bool {
+    summary.steps <= SHORT_RUN_STEPS || summary.ending != Ending::Completed || verdict.kind == VerdictKind::Unmet
+}
+
 /// The supervisor cannot intercept this instruction.
 fn likely_source(host_inputs: &[String]) -> String {
     const OTHERS: &str = "a file of the host that changes, or the instruction `rdrand` outside libstdc++ and OpenSSL";
@@ -75,10 +80,7 @@ impl Prepared {
         match repeat {
             Repeat::Never => false,
             Repeat::Always => true,
-            Repeat::Warily => {
-                let has_passed = first.summary.ending == Ending::Completed && first.verdict.kind != VerdictKind::Unmet;
-                !has_passed || first.summary.steps <= SHORT_RUN_STEPS || !self.harness().seldom_differs
-            }
+            Repeat::Warily => is_worth_repeating(&first.summary, &first.verdict) || !self.harness().seldom_differs,
         }
     }
 

@@ -3,43 +3,56 @@
 use super::calls::Calls;
 use super::{Coverage, Servers, control, crash_states, names};
 use crate::hunt::Hunt;
+use crate::hunt::cause::FailureKind;
 use crate::hunt::job::{Job, RunResult, failure_of};
 use crate::hunt::strategy::Strategy;
 use splitbrain_core::node::{Digest, Purpose, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_results::Record;
-use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
+use splitbrain_scenario::{Difference, Finished, RunOptions, Runnable, Twice, is_worth_repeating};
 use std::sync::PoisonError;
 
 /// A second run doubles the cost. So the hunt looks for nondeterminism only in its first runs, and then now and then.
 const WARY_FIRST: u64 = 2;
 const WARY_EVERY: u64 = 32;
 
+#[derive(Clone, Copy, PartialEq)]
+enum Start {
+    FromSnapshots,
+    Cold,
+}
+
 impl Servers<'_> {
     /// `number` counts the runs of the hunt.
     pub(super) fn execute(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
         let drawn = &*self.draw(job);
-        let places = self.roles.has_failpoints;
-        let run = |repeat, snapshots| {
-            drawn.run_with(job.seed, RunOptions { repeat, places, snapshots, ..RunOptions::default() })
-        };
-
-        let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
-        let mut finished = run(if is_wary { Repeat::Warily } else { Repeat::Never }, !is_wary);
-        self.cold_starts
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .extend(finished.observations.cold_starts.drain(..));
+        let mut finished = self.run_once(job, drawn, Start::FromSnapshots);
+        let mut coverage = self.examine(job, drawn, &finished);
 
         // A new failure that cannot be repeated from a cold start accuses nobody.
-        let is_new = |(reason, _)| hunt.found.iter().all(|found| found.reason != reason);
-        if !is_wary && failure_of(drawn, &finished).is_some_and(is_new) {
-            let cold = run(Repeat::Never, false);
-            // If a snapshot has changed the run, the program is not to blame.
-            let is_spoilt = finished.observations.has_used_snapshot && cold.summary.digest != finished.summary.digest;
-            finished = if is_spoilt { compared(&cold, run(Repeat::Never, false)) } else { compared(&finished, cold) };
+        let kind =
+            failure_of(drawn, &finished).map(|(reason, _)| FailureKind { reason, cause: coverage.cause.clone() });
+        let is_new = kind.is_some_and(|kind| !hunt.found.iter().any(|found| found.kind().covers(&kind)));
+        let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
+        if (is_new || is_wary && is_worth_repeating(&finished.summary, &finished.verdict))
+            && let Some(cold) = self.differing_cold_run(job, drawn, &finished)
+        {
+            coverage = self.examine(job, drawn, &cold);
+            finished = cold;
         }
+
+        let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
+        record.result.coverage = Some(coverage);
+        record
+    }
+
+    fn run_once(&self, job: &Job, drawn: &dyn Runnable, start: Start) -> Finished {
+        let (places, snapshots) = (self.roles.has_failpoints, start == Start::FromSnapshots);
+        let mut finished = drawn.run_with(job.seed, RunOptions { places, snapshots, ..RunOptions::default() });
+
+        let cold_starts = finished.observations.cold_starts.drain(..);
+        self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).extend(cold_starts);
 
         // The failpoint of a branch may miss. Those of the user must strike in the runs without a mutation.
         if job.prefix().is_some() {
@@ -47,10 +60,19 @@ impl Servers<'_> {
         }
 
         names::join_generated(&mut finished.observations.places);
-        let coverage = self.examine(job, drawn, &finished);
-        let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
-        record.result.coverage = Some(coverage);
-        record
+        finished
+    }
+
+    /// Repeats a run from a cold start. Returns the result that replaces `first`, unless they agree.
+    fn differing_cold_run(&self, job: &Job, drawn: &dyn Runnable, first: &Finished) -> Option<Finished> {
+        let mut cold = self.run_once(job, drawn, Start::Cold);
+        cold.twice = Some(difference(first, &cold)?);
+
+        // If a snapshot has changed the run, the program is not to blame.
+        if first.observations.has_used_snapshot {
+            cold.twice = difference(&cold, &self.run_once(job, drawn, Start::Cold));
+        }
+        Some(cold)
     }
 
     /// Returns what a run has reached, and what follows from it without a new seed: the restarts from its crash states,
@@ -90,14 +112,10 @@ fn has_missed(job: &Job, all: &[Fault], summary: &Summary) -> bool {
     added.any(|fault| matches!(fault.kind, Kind::Failpoint(_)) && !has_struck(fault))
 }
 
-/// Returns the second run of a seed, with its differences from the first.
-fn compared(first: &Finished, mut second: Finished) -> Finished {
+fn difference(first: &Finished, second: &Finished) -> Option<Twice> {
     let digests = [first.summary.digest.clone(), second.summary.digest.clone()];
     let verdicts = [first.verdict.kind, second.verdict.kind];
     let parts = [("digest", digests[0] != digests[1]), ("verdict", first.verdict != second.verdict)];
     let parts: Vec<&str> = parts.into_iter().filter(|(_, differs)| *differs).map(|(part, _)| part).collect();
-    if !parts.is_empty() {
-        second.twice = Some(Twice::Differs(Box::new(Difference { parts, digests, verdicts, parting: None })));
-    }
-    second
+    (!parts.is_empty()).then(|| Twice::Differs(Box::new(Difference { parts, digests, verdicts, parting: None })))
 }
