@@ -268,3 +268,15 @@ fn a_server_that_fails_only_when_it_is_alone_is_not_accused() {
     project.expect("hunt s.json --seeds 0..4 --results stored", 0, "verdict    pass");
     assert!(records(&project).iter().any(|it| it["result"]["sighting"]["restarts"]["alarms"] != json!([])));
 }
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_report_has_the_writes_that_a_stalled_disk_has_lost() {
+    let stall = json!({ "disk-stall": { "at": "1s", "target": "n1", "for": "3s" } });
+    let crash = json!({ "crash": { "at": "3s", "target": "n1", "for": "2s" } });
+    let workload = json!({ "script": ["2s c1 n1 put k1 1", "2500ms c1 n1 put k1 2", "5500ms c1 n1 get k1"] });
+    let project = ledger("stalled disk", "never-syncs", json!({ "faults": [stall, crash], "workload": workload }));
+
+    let report = project.expect("run s.json", 1, "that had waited for the disk since 2.0");
+    assert!(report.contains("it fails on ext4, xfs, posix"), "{report}");
+}

@@ -6,7 +6,7 @@ use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_scenario::{Finished, RunOptions, Runnable};
 use splitbrain_search::shrink::Reason;
 
 const KEY: &str = "file_system";
@@ -26,7 +26,7 @@ pub(crate) struct PowerFailures {
 }
 
 struct Loss {
-    /// That of the restart.
+    /// That of the crash, or of the restart that has found the loss.
     time: Nanos,
     node: NodeId,
     text: String,
@@ -37,7 +37,7 @@ impl PowerFailures {
     pub fn of(entry: &Entry, ready: &dyn Runnable, seed: u64, run: &Finished) -> Self {
         let file = &ready.scenario().file;
         let check = |run: &Finished| Reason::of(&run.summary, &file.expect).map(|(reason, _)| reason.check);
-        let losses: Vec<Loss> = run.recording.iter().flat_map(|all| &all.lines).filter_map(Loss::of).collect();
+        let losses: Vec<Loss> = run.recording.iter().flat_map(|recording| Loss::all(&recording.lines)).collect();
 
         // A schedule fits only the run that it describes.
         let Some(failed) = check(run).filter(|_| !losses.is_empty() && file.schedule.is_none()) else {
@@ -50,7 +50,8 @@ impl PowerFailures {
             scenario.file.config.insert(KEY.to_owned(), name.into());
 
             let is_same = scenario.file == *file;
-            let fails = is_same || check(&entry.load(scenario).ok()?.run(seed, false)).as_ref() == Some(&failed);
+            let options = RunOptions { snapshots: true, ..RunOptions::default() };
+            let fails = is_same || check(&entry.load(scenario).ok()?.run_with(seed, options)).as_ref() == Some(&failed);
             (!interrupt::is_set()).then_some((name, fails))
         };
         let mut fails_on: Vec<_> = FILE_SYSTEMS.into_iter().filter_map(fails_on).collect();
@@ -88,8 +89,23 @@ impl PowerFailures {
 }
 
 impl Loss {
-    fn of(line: &Line) -> Option<Loss> {
-        let TraceEvent::Logged { line: logged } = &line.what else { return None };
-        (logged.kind == LogKind::Loss).then_some(Loss { time: line.time, node: line.node?, text: logged.text.clone() })
+    fn all(lines: &[Line]) -> impl Iterator<Item = Loss> {
+        lines.iter().enumerate().filter_map(|(index, line)| Loss::of(line, &lines[..index]))
+    }
+
+    fn of(line: &Line, earlier: &[Line]) -> Option<Loss> {
+        let text = match &line.what {
+            TraceEvent::Logged { line } if line.kind == LogKind::Loss => line.text.clone(),
+            // The machine cannot describe these after its restart, because its disk has never had them.
+            TraceEvent::Crashed { loss, .. } => {
+                let is_write = |it: &&Line| it.node == line.node && matches!(it.what, TraceEvent::Wrote { .. });
+                let oldest =
+                    earlier.iter().rev().filter(is_write).take((loss.unsynced + loss.claimed) as usize).last()?;
+                let since = oldest.time.rounded();
+                format!("the crash lost the writes and syncs that had waited for the disk since {since}")
+            }
+            _ => return None,
+        };
+        Some(Loss { time: line.time, node: line.node?, text })
     }
 }
