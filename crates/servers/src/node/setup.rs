@@ -51,6 +51,11 @@ struct Prepared {
     inputs: Arc<Inputs>,
 }
 
+/// Drops the settings that only clients know. The runs of a hunt differ in them, but can share a set-up.
+fn without_clients(config: &Config) -> Config {
+    Config { reads_first: false, reads_from: None, ..config.clone() }
+}
+
 fn rack<'a>(cx: &Context<'a, Server>) -> &'a RefCell<Rack> {
     let shared = &cx.surroundings().expect("the engine runs the node").shared;
     shared.get_or_init(|| Rc::new(RefCell::<Rack>::default())).downcast_ref().expect("all nodes are servers")

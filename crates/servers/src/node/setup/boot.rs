@@ -2,8 +2,8 @@
 //!
 //! With `config.boot_seed`, that depends on no run, so hunts keep snapshots of the ready cluster.
 
-use super::Prepared;
 use super::bench::{Bench, Seat};
+use super::{Prepared, without_clients};
 use crate::config::Config;
 use crate::node::Server;
 use crate::node::service::SavedService;
@@ -111,9 +111,7 @@ fn come_to_rest(bench: &mut Bench, config: &Config) -> Result<(), String> {
 }
 
 fn key_of(configs: &[Config], monitor: &Monitor) -> u128 {
-    // Only clients know these settings, and the runs of a hunt differ in them.
-    let of_servers = |config: &Config| Config { reads_first: false, reads_from: None, ..config.clone() };
-    let configs = Vec::from_iter(configs.iter().map(of_servers));
+    let configs = Vec::from_iter(configs.iter().map(without_clients));
     Digest::of(&format!("{configs:?} {:?}", monitor.yield_points.borrow()))
 }
 

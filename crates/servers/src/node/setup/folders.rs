@@ -1,7 +1,7 @@
 //! Runs `config.setup` on each node. The result depends on no seed, so all runs of this process share it.
 
-use super::Prepared;
 use super::bench::Bench;
+use super::{Prepared, without_clients};
 use crate::config::Config;
 use crate::node::Server;
 use crate::node::shared::Shared;
@@ -18,9 +18,11 @@ static PREPARED: Mutex<VecDeque<(String, Prepared)>> = Mutex::new(VecDeque::new(
 const KEPT: usize = 8;
 
 pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Prepared, String> {
+    let relevant = Vec::from_iter(configs.iter().map(|config| Config { boot_seed: None, ..without_clients(config) }));
+    let key = format!("{relevant:?} {}", monitor.is_former);
+
     // The other threads of a search wait here, and do not repeat the work.
-    let (key, mut all) =
-        (format!("{configs:?} {}", monitor.is_former), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
+    let mut all = PREPARED.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some((_, result)) = all.iter().find(|(other, _)| *other == key) {
         return Ok(used(result, monitor));
     }
