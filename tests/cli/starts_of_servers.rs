@@ -142,3 +142,22 @@ fn a_failure_that_a_cold_start_does_not_repeat_accuses_nobody() {
         assert!(!hunter.join().unwrap().contains("  cause  "));
     });
 }
+
+#[test]
+#[ignore = "needs namespaces"]
+fn the_set_up_runs_once_for_all_settings_that_a_hunt_varies() {
+    let source = tempfile::NamedTempFile::new_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+    let (setup, command) = (json!(["cp", source.path(), "copy"]), "sh -c 'echo ready; read nothing'");
+    let config = json!({ "setup": setup, "command": command, "ready": { "log": "ready" } });
+    let text = json!({ "protocol": "servers", "nodes": 1, "config": config, "run": { "for": "1s" } }).to_string();
+    let starts = |setting: &str| {
+        let scenario = Scenario::parse(&text, "once", &[format!("config.{setting}")]).unwrap();
+        splitbrain_servers::entries()[0].load(scenario).unwrap().run(0, false).observations.obstacle.is_none()
+    };
+    assert!(starts("boot_seed=1"));
+
+    // Another set-up would fail.
+    drop(source);
+    assert_eq!(["boot_seed=2", "reads_first=true", "reads_from=1s"].map(starts), [true; 3]);
+    assert!(!starts("environment.OTHER=yes"));
+}
