@@ -212,9 +212,11 @@ fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_loss_of_the_first_write_has_its_place_in_its_cause() {
-    let changes = json!({ "config": { "durable": false }, "workload": { "mix": { "put": 1 } } });
-    let report = json_of(&ledger("early", "rewrites-once", changes), "hunt s.json --no-shrink --seeds 0..60", 1);
-    assert_eq!(report["failures"][0]["cause"]["site"], "rewrite < main", "{report}");
+    for think in ["100ms", "10ms"] {
+        let changes = json!({ "config": { "durable": false }, "workload": { "mix": { "put": 1 }, "think": think } });
+        let report = json_of(&ledger("early", "rewrites-once", changes), "hunt s.json --no-shrink --seeds 0..60", 1);
+        assert_eq!(report["failures"][0]["cause"]["site"], "rewrite < main", "{report}");
+    }
 }
 
 #[test]

@@ -13,7 +13,7 @@ use splitbrain_core::node::places::{CallKind, Place};
 use splitbrain_engine::faults::declared::{Failpoint, Fault, Kill, Kind, Length};
 use splitbrain_engine::observe::summary::Summary;
 
-/// The control strikes at least this long before the branch, so that the work at its place has not begun.
+/// If it can, the control strikes this long before the branch, so that the work at its place has not begun.
 const DISTANCE: Nanos = Nanos::from_millis(50);
 
 /// `passes` runs a job, and returns whether it passes.
@@ -112,9 +112,12 @@ fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
     let is_ordinary = |index: &usize| {
         let call = &calls.all[*index];
         let is_of_node = own.target == Some(call.node.into());
-        is_of_node && call.place.call == CallKind::Send && call.time + DISTANCE <= time && calls.has_data_after(*index)
+        is_of_node && call.place.call == CallKind::Send && call.time < time && calls.has_data_after(*index)
     };
-    let point = &calls.point((0..calls.all.len()).rfind(is_ordinary)?);
+    let mut packets = (0..calls.all.len()).filter(is_ordinary);
+    let distant = packets.clone().rfind(|index| calls.all[*index].time + DISTANCE <= time);
+    let point = &calls.point(distant.or_else(|| packets.next())?);
+
     let disk = failpoint.choice.filter(|_| !loses_all).unwrap_or(KEEPS_NOTHING);
     let strike = Strike { point, side: Side::After, action: failpoint.does, disk };
     let Some(Length::For(lasts)) = own.timing.length else { return None };
