@@ -282,3 +282,12 @@ fn the_report_has_the_writes_that_a_stalled_disk_has_lost() {
     let report = project.expect("run s.json", 1, "that had waited for the disk since 2.0");
     assert!(report.contains("it fails on ext4, xfs, posix"), "{report}");
 }
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_read_only_file_is_not_blamed_for_an_exit_after_a_failed_call() {
+    let start = r#"touch "$(dirname "$0")/cache"; exec "$(dirname "$0")/ledger""#;
+    let failpoint = json!({ "does": "error", "call": "sync" });
+    let project = ledger("read-only", "", json!({ "faults": [{ "failpoint": failpoint }] })).with("start", start);
+    project.expect("run s.json --set config.command=./start", 0, "error before sync currentLog");
+}

@@ -317,8 +317,9 @@ impl Server {
 
         cx.fact(match (ending(status), program.supervisor.read_only_path()) {
             (Err(why), _) => Fact::Undecided { why: format!("{why}{log}") },
-            // Many servers try such a file at their start, and do without it. Only then can it be the cause.
-            (Ok(how), Some(path)) if is_starting => {
+            // Many servers try such a file at their start, and do without it. Only then can it be the cause,
+            // unless a failed disk explains the exit.
+            (Ok(how), Some(path)) if is_starting && !is_allowed => {
                 let cause =
                     format!("after it could not write to {path}, which is outside {WORKING_DIRECTORY} and /tmp");
                 Fact::Undecided { why: told(format!("{how} {cause}{log}")) }
