@@ -39,7 +39,7 @@ use alarms::Alarms;
 use cluster::Cluster;
 use corpus::{Acquaintance, Corpus};
 use serde_json::json;
-use shares::{Shares, Turn};
+use shares::{Episodes, Shares, Turn};
 use splitbrain_core::node::places::PlaceId;
 use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
@@ -85,8 +85,8 @@ pub(super) struct Servers<'a> {
     cluster: Cluster,
     /// The plans that mean something for this cluster, with the next one first.
     plans: VecDeque<usize>,
-    /// The same for the episodes that come before all random ones, and those that no result has had yet.
-    episodes: VecDeque<Vec<Step>>,
+    episodes: Episodes<Vec<Step>>,
+    /// The basic episodes that no result has had yet.
     untried: Vec<Vec<Step>>,
     corpus: Corpus,
     /// The corpus at the beginning of this round. What a run does must not depend on the batches.
@@ -117,7 +117,7 @@ impl<'a> Servers<'a> {
             cluster,
             plans,
             untried: episodes[1..].to_vec(),
-            episodes: episodes.into(),
+            episodes: Episodes::new(episodes),
             corpus: Corpus::default(),
             known: SortedMap::new(),
             shares: Shares::default(),
@@ -165,7 +165,7 @@ impl<'a> Servers<'a> {
 
         // A turn that has nothing to try goes to a short run too.
         let mut job = job.unwrap_or_else(|| {
-            let steps = self.episodes.pop_front().unwrap_or_else(|| cluster.random_episode(draws));
+            let steps = self.episodes.next_basic().unwrap_or_else(|| cluster.random_episode(draws));
             short_run(seed, steps, cluster, draws)
         });
         // A branch keeps the start of its parent.

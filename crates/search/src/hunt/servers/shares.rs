@@ -55,9 +55,38 @@ impl Shares {
     }
 }
 
+/// The basic episodes come first. One try often misses a bug that an episode can show, and chance would seldom draw it
+/// again. So they then take turns with random ones.
+pub struct Episodes<T> {
+    basic: Vec<T>,
+    count: usize,
+}
+
+impl<T: Clone> Episodes<T> {
+    pub fn new(basic: Vec<T>) -> Self {
+        Episodes { basic, count: 0 }
+    }
+
+    /// Returns `None` if it is the turn of a random episode.
+    pub fn next_basic(&mut self) -> Option<T> {
+        let index = match self.count.checked_sub(self.basic.len()) {
+            None => Some(self.count),
+            Some(later) => later.is_multiple_of(2).then_some(later / 2 % self.basic.len()),
+        };
+        self.count += 1;
+        index.map(|index| self.basic[index].clone())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_basic_episodes_come_first_and_then_in_every_second_run() {
+        let mut episodes = Episodes::new(vec!['a', 'b', 'c']);
+        assert_eq!(String::from_iter((0..11).map(|_| episodes.next_basic().unwrap_or('?'))), "abca?b?c?a?");
+    }
 
     #[test]
     fn the_kind_that_reaches_new_places_gets_more_runs_and_none_starves() {
