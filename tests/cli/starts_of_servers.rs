@@ -137,7 +137,6 @@ fn a_failure_that_a_cold_start_does_not_repeat_accuses_nobody() {
         for count in (0_u64..).take_while(|_| !hunter.is_finished()) {
             std::fs::write(project.0.join("next"), count.to_string()).unwrap();
             std::fs::rename(project.0.join("next"), project.0.join("counter")).unwrap();
-            std::thread::sleep(std::time::Duration::from_millis(1));
         }
         assert!(!hunter.join().unwrap().contains("  cause  "));
     });
