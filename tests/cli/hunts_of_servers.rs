@@ -80,7 +80,8 @@ fn a_loss_on_one_replica_shows_in_the_majority_that_depends_on_it() {
     for call in ["write", "read"] {
         let project = quorum(call, &format!("ignores-failed-{call}"));
         let report = project.expect("hunt s.json --no-shrink --seeds 0..600", 1, &format!("error before {call}"));
-        assert!(report.contains("violated linearizable") && report.contains("config.reads_from="), "{report}");
+        let is_lost = report.contains("violated linearizable") || report.contains("violated writes-survive");
+        assert!(is_lost && report.contains("config.reads_from="), "{report}");
     }
 
     let report = json_of(&quorum("sound", ""), "hunt s.json --seeds 0..150", 0);
@@ -93,6 +94,19 @@ fn the_hunt_finds_a_silent_loss_early_in_each_block_of_seeds() {
     let project = ledger("silent", "rewrites-in-place", json!({ "config": { "durable": false } }));
     for first in [0, 1000, 2000] {
         project.expect(&format!("hunt s.json --no-shrink --seeds {first}..{}", first + 40), 1, "currentLog in rewrite");
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_first_episodes_cut_both_directions_and_read_after_a_restart_of_all() {
+    for first in (0..6).map(|block| block * 1000) {
+        let project = quorum(&format!("plain {first}"), "");
+        project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 6), 0, "pass");
+
+        let edits = Vec::from_iter(records(&project).iter().map(|record| record["result"]["job"]["edit"].clone()));
+        assert!(edits[2]["faults"][0]["crash"]["target"] == "all" && edits[2]["reads_first"] == true, "{}", edits[2]);
+        assert!(edits[5]["faults"][0]["partition"]["shape"]["isolate"].is_string(), "{}", edits[5]);
     }
 }
 

@@ -47,7 +47,7 @@ use splitbrain_results::Record;
 use splitbrain_scenario::Runnable;
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
-use steps::Step;
+use steps::{Form, Step};
 
 pub(super) use coverage::Coverage;
 pub(super) use mutation::Mutation;
@@ -159,14 +159,15 @@ impl<'a> Servers<'a> {
                 if steps.len() < STEPS_MAX && pick(&[true, false], draws) {
                     steps.push(cluster.random_step(draws));
                 }
-                short_run(seed, steps, cluster, draws)
+                short_run(seed, steps, Form::Varied, cluster, draws)
             }),
         };
 
         // A turn that has nothing to try goes to a short run too.
         let mut job = job.unwrap_or_else(|| {
             let steps = self.episodes.next_basic().unwrap_or_else(|| cluster.random_episode(draws));
-            short_run(seed, steps, cluster, draws)
+            let form = if self.untried.contains(&steps) { Form::Plain } else { Form::Varied };
+            short_run(seed, steps, form, cluster, draws)
         });
         // A branch keeps the start of its parent.
         if cluster.shares_boots && job.prefix().is_none() {
@@ -187,8 +188,8 @@ impl<'a> Servers<'a> {
     }
 }
 
-fn short_run(seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
-    Job { mutation: Some(cluster.short_run(steps, draws)), ..Job::new(cluster.short, seed) }
+fn short_run(seed: u64, steps: Vec<Step>, form: Form, cluster: &Cluster, draws: &mut Stream) -> Job {
+    Job { mutation: Some(cluster.short_run(steps, form, draws)), ..Job::new(cluster.short, seed) }
 }
 
 impl Strategy for Servers<'_> {

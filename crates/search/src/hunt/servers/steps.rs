@@ -130,6 +130,22 @@ enum Shutdown {
 const SHUTDOWNS: [Shutdown; 5] =
     [Shutdown::PowerFailure, Shutdown::PowerFailure, Shutdown::Stop, Shutdown::Kill, Shutdown::Kill];
 
+/// How the faults of a step are drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Form {
+    /// A cut blocks both directions, and reads follow a restart of all nodes. That does the most visible damage, so a
+    /// first try does not leave it to chance.
+    Plain,
+    Varied,
+}
+
+impl Form {
+    /// The first option is the plain one.
+    fn pick<T: Copy>(self, options: &[T], draws: &mut Stream) -> T {
+        if self == Form::Plain { options[0] } else { pick(options, draws) }
+    }
+}
+
 /// A step with its times.
 #[derive(Clone, Copy)]
 struct Timed {
@@ -196,19 +212,20 @@ impl Cluster {
     }
 
     /// Draws the times and the targets of an episode.
-    pub fn short_run(&self, steps: Vec<Step>, draws: &mut Stream) -> Mutation {
+    pub fn short_run(&self, steps: Vec<Step>, form: Form, draws: &mut Stream) -> Mutation {
         let first = in_millis(self.start_up.unwrap_or(self.timeout) + self.timeout);
         let timed = self.times(&steps, first, draws);
 
         let one = NodeId::new(draws.below(self.nodes.into()) as u32);
         let previous = [None].into_iter().chain(steps.iter().map(|step| Some(step.does)));
-        let mut faults = Vec::from_iter(timed.iter().zip(previous).map(|(it, last)| self.fault(*it, last, one, draws)));
+        let mut faults =
+            Vec::from_iter(timed.iter().zip(previous).map(|(it, last)| self.fault(*it, last, one, form, draws)));
 
         // If all servers forget something, clients must read before they write again.
         let end = timed.iter().map(|it| it.at + it.length).fold(first, Nanos::max);
         let restarts_all = |step: Step| matches!(step.does, Restart | LosePower) && (step.on == All || self.nodes == 1);
         let last = timed.last().filter(|last| restarts_all(last.step) && last.at + last.length == end);
-        let last = last.filter(|_| pick(&[true, true, false], draws));
+        let last = last.filter(|_| form.pick(&[true, true, false], draws));
         let length = last.map_or(end + self.aftermath(), |last| last.at + MILLISECOND);
 
         // The end repairs all faults. A branch goes on, and finds the same recovery only if they end by themselves.
@@ -263,7 +280,8 @@ impl Cluster {
         all
     }
 
-    fn fault(&self, Timed { step, at, length }: Timed, last: Option<Does>, one: NodeId, draws: &mut Stream) -> Fault {
+    fn fault(&self, timed: Timed, last: Option<Does>, one: NodeId, form: Form, draws: &mut Stream) -> Fault {
+        let Timed { step, at, length } = timed;
         let target = match step.on {
             One => Target::Node(one),
             Others => all_but(&[one], self.nodes),
@@ -275,7 +293,7 @@ impl Cluster {
         let fault = match step.does {
             Cut => {
                 let shapes = [Shape::Isolate, Shape::Isolate, Shape::Isolate, Shape::OneWayIn, Shape::OneWayOut];
-                Partition::new(pick(&shapes, draws)(target)).into()
+                Partition::new(form.pick(&shapes, draws)(target)).into()
             }
             Pause => declared::Pause::new().on(target),
             StallDisk => DiskStall::new().on(target),
