@@ -138,6 +138,19 @@ fn has_missed(record: &Value) -> bool {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
+fn each_class_of_places_is_among_the_first_branches() {
+    for first in [0, 1000, 2000] {
+        let project = ledger(&format!("classes {first}"), "", json!({}));
+        project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 30), 0, "pass");
+
+        let records = records(&project);
+        let calls = records.iter().filter_map(|record| failpoints_of(record).last()?["call"].as_str());
+        assert_eq!(BTreeSet::from_iter(calls.take(10)), BTreeSet::from(["create", "read", "send", "sync", "write"]));
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
 fn a_pair_counts_only_if_its_failpoint_has_struck_and_else_gets_another_try() {
     // The first sync outlasts the faults of each run, so nothing can strike after it.
     let project = ledger("missed", "", json!({ "config": { "durable": false } }));

@@ -23,10 +23,10 @@ const ENTRIES_MAX: usize = 8;
 /// A place with acknowledged data to lose counts this many times as much as one without.
 const WEIGHT_OF_DATA: u64 = 16;
 
-/// Servers have hundreds of places that log and few that rename, so each class gets a share of the tries.
-const SHARES: [Class; 16] = {
+/// Servers have hundreds of places that log and few that rename, so the classes take turns in this order.
+const TURNS: [Class; 16] = {
     use Class::{Log, Metadata, Read, Send, Sync, Write};
-    [Metadata, Metadata, Metadata, Metadata, Metadata, Sync, Sync, Sync, Sync, Write, Write, Log, Log, Send, Send, Read]
+    [Metadata, Sync, Write, Metadata, Sync, Log, Metadata, Send, Sync, Read, Metadata, Write, Sync, Log, Metadata, Send]
 };
 
 #[derive(Default)]
@@ -36,6 +36,8 @@ pub struct Corpus {
     injected: SortedSet<PlaceId>,
     branches: u64,
     crash_states: u64,
+    /// The index in [`TURNS`] from which the next branch looks for its class.
+    turn: usize,
 }
 
 #[derive(Default)]
@@ -265,7 +267,8 @@ impl Corpus {
         let due = Vec::from_iter(all.filter(|(.., progress)| progress.round == round));
 
         let exists = |class: &Class| due.iter().any(|(.., progress)| progress.class == *class);
-        let class = pick(&Vec::from_iter(SHARES.into_iter().filter(exists)), draws);
+        let (turn, class) = TURNS.into_iter().enumerate().cycle().skip(self.turn).find(|(_, class)| exists(class))?;
+        self.turn = turn + 1;
 
         // Chance decides only between places that are nearly equal.
         let of_class = due.into_iter().filter(|(.., progress)| progress.class == class);
