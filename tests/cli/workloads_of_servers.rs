@@ -155,3 +155,22 @@ fn settings_that_do_not_fit_the_workload_are_rejected() {
     project.expect("validate s.json --set config.ttl=1s", 0, "`config.ttl` has no effect");
     project.expect(r#"validate s.json --set config.operations=["get","put"]"#, 0, "`config.operations` has no effect");
 }
+
+#[test]
+#[ignore = "needs Python and namespaces"]
+fn a_write_that_has_changed_nothing_gives_a_hunt_no_data_to_lose() {
+    for (workload, operation, has_data) in
+        [("queue", "enqueue k1 5", true), ("queue", "dequeue k1", false), ("key-value", "cas k1 5 7", false)]
+    {
+        let script = ["1s", "2s"].map(|time| format!("{time} c1 n1 {}", operation.replace('5', &time[..1])));
+        let project = service(&format!("stake {operation}"), workload, "", json!({ "workload": { "script": script } }));
+        super::program()
+            .current_dir(&project.0)
+            .args("hunt s.json --seeds 0..1 --results stored".split(' '))
+            .output()
+            .unwrap();
+
+        let places = super::hunts_of_servers::records(&project)[0]["result"]["sighting"]["places"].to_string();
+        assert_eq!(places.contains(r#""stake":"data"#), has_data, "{operation}: {places}");
+    }
+}

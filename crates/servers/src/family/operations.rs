@@ -87,6 +87,13 @@ pub enum Reply {
     Excused,
 }
 
+impl Reply {
+    /// Returns whether the condition of a write was not met, so that it has changed nothing.
+    pub fn is_refusal(&self) -> bool {
+        matches!(self, Reply::Store(store::Reply::Swapped(false)) | Reply::Value(Value::Bool(false) | Value::Null))
+    }
+}
+
 /// What a watch has delivered in one call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Batch {

@@ -240,10 +240,11 @@ impl Server {
     fn answer(&self, id: RequestId, op: &Op, outcome: Outcome<Reply>, cx: &mut Context<Self>) {
         let is_damaged = |server| self.shared.borrow().damaged.contains(&server);
         match (&outcome, op.finally_at) {
-            (Outcome::Done(_), _) => {
+            (Outcome::Done(reply), _) => {
+                let has_changed_data = !op.call.reads_only() && !reply.is_refusal();
                 cx.reply(id, outcome);
                 cx.fact(Fact::Acknowledged { request: id });
-                if !op.call.reads_only() {
+                if has_changed_data {
                     note(Milestone::Acknowledges, cx);
                 }
             }

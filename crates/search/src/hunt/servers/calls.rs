@@ -35,6 +35,8 @@ struct Write {
     /// From its arrival to its end.
     open: Range<Nanos>,
     has_succeeded: bool,
+    /// A compare-and-set can succeed without that.
+    has_changed_data: bool,
     /// The node that its client has asked.
     node: NodeId,
 }
@@ -80,7 +82,12 @@ impl<'a> Calls<'a> {
         let reading = drawn.harness().abilities.operations.map(|operations| operations.mixed[0]);
         let all_writes = requests.rows.iter().filter(|request| Some(request.kind) != reading);
         let all_writes = all_writes
-            .map(|it| Write { open: it.arrival..it.end, has_succeeded: it.outcome == Outcome::Ok, node: it.node })
+            .map(|it| {
+                let has_succeeded = it.outcome == Outcome::Ok;
+                let next_change = writes.get(writes.partition_point(|time| *time < it.arrival));
+                let has_changed_data = has_succeeded && next_change.is_some_and(|time| *time <= it.end);
+                Write { open: it.arrival..it.end, has_succeeded, has_changed_data, node: it.node }
+            })
             .collect();
 
         // A sync may have to wait for another one.
@@ -167,8 +174,7 @@ impl<'a> Calls<'a> {
     pub fn points_among(&self, indexes: &[usize], draws: &mut Stream) -> InjectionPoints {
         let first = self.choose(indexes, draws);
         let following: Vec<usize> = self.following(first).collect();
-        let open =
-            self.all_writes.iter().filter(|write| write.has_succeeded && write.open.contains(&self.all[first].time));
+        let open = self.all_writes.iter().filter(|it| it.has_changed_data && it.open.contains(&self.all[first].time));
         let answered = open.min_by_key(|write| write.open.end);
         let leader = self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node));
         InjectionPoints {
