@@ -27,6 +27,13 @@ pub struct Blow {
     pub is_prompt: bool,
 }
 
+impl Blow {
+    /// Returns whether it may lose nothing but the client's write that is open at its call.
+    pub fn needs_open_write(self) -> bool {
+        self.is_prompt || (self.action, self.spot) == (Stall, Before)
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Spot {
     Before,

@@ -158,7 +158,7 @@ impl<'t> Branch<'t> {
         let Branch { target, cluster, strike, sequel, start, brief, medium, long, few_writes } = *self;
         let lasting = |length| Outage { length, restart: None };
         let ended_by = |restart| Outage { length: Nanos::ZERO, restart: Some(restart) };
-        let answered = target.entry.points.answered.filter(|_| target.blow.is_prompt);
+        let answered = target.entry.points.answered.filter(|_| target.blow.needs_open_write());
 
         match strike.action {
             // A write that begins during the outage would come before the final reads.
@@ -175,8 +175,11 @@ impl<'t> Branch<'t> {
             Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
                 let all = declared::Target::All;
                 let end = if cluster.is_durable { power_failure(all) } else { declared::Kill::new().on(all) };
-                let restart = Some(end.at(start + few_writes).lasting(MILLISECOND));
-                Outage { length: few_writes + MILLISECOND, restart }
+
+                // If this call stores the open write, another thread could soon store it too.
+                let answered = answered.filter(|_| target.is_first_try && target.entry.points.is_busy);
+                let delay = answered.map_or(few_writes, |time| in_millis(time).saturating_sub(start) + MILLISECOND);
+                Outage { length: delay + MILLISECOND, restart: Some(end.at(start + delay).lasting(MILLISECOND)) }
             }
             Stall => lasting(pick(&[brief, medium, long], draws)),
             Pause => lasting(medium),

@@ -148,7 +148,11 @@ impl PlaceState {
         // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
         let hides_loss = |entry @ Entry { points, .. }: &Entry| {
-            blow.is_prompt.then_some([points.answered.is_none(), entry.is_during_fault(), !points.is_sole_write])
+            blow.needs_open_write().then_some([
+                points.answered.is_none(),
+                entry.is_during_fault(),
+                !points.is_sole_write,
+            ])
         };
         let rank = |entry: &Entry| (entry.misses, entry.job.plan != cluster.short, hides_loss(entry), tries(entry));
         let possible = self.entries.iter().filter(|entry| entry.allows(blow, cluster));
