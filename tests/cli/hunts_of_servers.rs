@@ -151,6 +151,20 @@ fn each_class_of_places_is_among_the_first_branches() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
+fn the_first_stall_in_a_write_ends_when_its_client_would_have_the_answer() {
+    let project = ledger("stalled", "", json!({}));
+    project.expect("hunt s.json --results stored --seeds 0..40", 0, "pass");
+
+    let records = records(&project);
+    let mut own = records.iter().filter_map(|record| failpoints_of(record).pop());
+    let stall = own.find(|it| it["does"] == "stall" && it["function"] == "append < main").unwrap();
+    let millis: u32 = stall["for"].as_str().unwrap().trim_end_matches("ms").parse().unwrap();
+    // The client thinks for 100 ms before its next operation.
+    assert!(millis < 100, "{stall}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
 fn a_pair_counts_only_if_its_failpoint_has_struck_and_else_gets_another_try() {
     // The first sync outlasts the faults of each run, so nothing can strike after it.
     let project = ledger("missed", "", json!({ "config": { "durable": false } }));
@@ -183,7 +197,8 @@ fn a_branch_finds_the_recovery_with_which_its_parent_has_ended() {
 
     let records = records(&project);
     let in_recovery = |record: &&Value| {
-        let is_at_start = failpoints_of(record).last().is_some_and(|it| it["call"] == "create");
+        let is_at_start =
+            failpoints_of(record).last().is_some_and(|it| it["function"] == "main" && it["call"] != "send");
         let faults = &record["result"]["job"]["edit"]["faults"];
         is_at_start && faults[0].get("failpoint").is_none()
     };
@@ -234,6 +249,20 @@ fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
 
     let both = causes("both", "never-syncs rewrites-in-place");
     assert!(both.contains(&anywhere) && both.iter().any(|cause| cause.contains("rewrite")), "{both:?}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_failure_names_a_later_one_that_needs_a_milder_fault() {
+    let project =
+        ledger("milder", "never-syncs forgets-at-third-start", json!({ "workload": { "mix": { "put": 1 } } }));
+    let hunt = "hunt s.json --all --no-failpoints --seeds 0..20";
+    let report = json_of(&project, hunt, 1);
+    let first = &report["failures"][0];
+    let later = &report["failures"][first["compare"].as_u64().unwrap_or_else(|| panic!("{report}")) as usize];
+    assert_eq!([&first["cause"]["fault"], &later["cause"]["fault"]], ["power-failure", "kill"]);
+
+    project.expect(hunt, 1, &format!("` after {} seeds may be the same bug", later["after"]));
 }
 
 #[test]

@@ -10,7 +10,7 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::exercised::IdleFeature;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{Candidate, Found, Hunt, PlaceCount};
+use splitbrain_search::hunt::{Candidate, FailureKind, Found, Hunt, PlaceCount};
 use splitbrain_search::shrink::Reason;
 
 /// Returns the command that repeats a hunt.
@@ -83,6 +83,9 @@ pub fn text(
     for (index, (found, strikes)) in hunt.found.iter().zip(&hunt.strikes).enumerate() {
         lines.push(String::new());
         lines.extend(failure(candidates, found, strikes, examined.get(index)));
+        if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
+            lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
+        }
     }
     // An interrupt also ends runs without a result.
     if let Some(undecided) = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted) {
@@ -98,6 +101,10 @@ pub fn text(
         lines.extend(plans(candidates, hunt));
     }
     joined(lines)
+}
+
+fn explanation_of(index: usize, hunt: &Hunt) -> Option<usize> {
+    FailureKind::explanation_of(index, &Vec::from_iter(hunt.found.iter().map(Found::kind)))
 }
 
 fn coverage(PlaceCount { seen, hit, branches, pairs, pairs_tried, crash_states }: PlaceCount) -> Vec<String> {
@@ -139,6 +146,7 @@ pub fn json(
             "repeat": run_command("run", found.drawn.scenario(), found.seed),
         });
         found.cause.iter().for_each(|cause| failure["cause"] = json!(cause));
+        explanation_of(index, hunt).iter().for_each(|other| failure["compare"] = json!(other));
         examined.get(index).iter().for_each(|examined| examined.add_to(&mut failure));
         failure
     };
@@ -216,7 +224,11 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
     }
     lines.extend(examined.into_iter().flat_map(|it| it.disks.losses()).map(|loss| format!("  disk     {loss}")));
     lines.extend(examined.and_then(|it| it.disks.file_systems()).map(|models| format!("  models   {models}")));
-    lines.push(format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")));
+    let (after, plans) = (count(found.after, "seed"), plans.join(", "));
+    match seeds {
+        1 => lines.push(format!("  after    {after}, with the plan {plans}")),
+        _ => lines.extend([format!("  after    {after}"), format!("  plans    {plans}")]),
+    }
     lines.extend(drawn(scenario).map(|drawn| format!("  drawn    {drawn}")));
     lines.extend([
         format!("  repeat   {}", run_command("run", scenario, found.seed)),

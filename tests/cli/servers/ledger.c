@@ -61,6 +61,7 @@ STEP mark(long number) {
 int main(int count, char **words) {
     mistakes = words + (count > 0);
     MUST(ledger = open("currentLog", O_RDWR | O_CREAT | (has("forgets-at-start") ? O_TRUNC : 0), 0644));
+    if (has("forgets-at-third-start") && symlink(".", "first") && symlink(".", "second")) MUST(ftruncate(ledger, 0));
     MUST(fsync(ledger));
 
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = 0x1b1b};

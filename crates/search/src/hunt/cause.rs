@@ -78,12 +78,37 @@ impl FailureKind {
         let causes = self.cause.as_ref().zip(other.cause.as_ref());
         self.reason == other.reason && causes.is_none_or(|(own, other)| own.explains(other))
     }
+
+    /// Returns the index of another failure whose bug could explain this one too. Only a fix can tell, so both stay.
+    pub fn explanation_of(index: usize, all: &[FailureKind]) -> Option<usize> {
+        let cause = all[index].cause.as_ref()?;
+        let milder = (index + 1..all.len()).rfind(|later| all[*later].covers(&all[index]));
+        milder.or_else(|| all[..index].iter().position(|earlier| earlier.cause.as_ref() == Some(cause)))
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_failure_points_to_a_later_one_with_a_milder_fault_or_to_an_earlier_one_with_its_cause() {
+        let kind = |(check, fault, site): (&str, _, Option<&str>)| FailureKind {
+            reason: Reason { check: check.to_owned(), form: String::new() },
+            cause: Some(Cause { fault, site: site.map(str::to_owned) }),
+        };
+        let all = [
+            ("a", Severity::PowerFailure, None),
+            ("a", Severity::Kill, Some("save")),
+            ("a", Severity::Kill, None),
+            ("b", Severity::Kill, None),
+            ("b", Severity::Kill, Some("save")),
+        ]
+        .map(kind);
+        let explanations = [0, 1, 2, 3, 4].map(|index| FailureKind::explanation_of(index, &all));
+        assert_eq!(explanations, [Some(2), None, None, Some(2), Some(1)]);
+    }
 
     #[test]
     fn a_slow_disk_is_no_failing_one() {
