@@ -99,7 +99,7 @@ fn the_hunt_finds_a_silent_loss_early_in_each_block_of_seeds() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn the_first_episodes_cut_both_directions_and_read_after_a_restart_of_all() {
+fn the_first_episodes_keep_the_workload_cut_both_directions_and_read_after_a_restart_of_all() {
     for first in (0..6).map(|block| block * 1000) {
         let project = quorum(&format!("plain {first}"), "");
         project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 6), 0, "pass");
@@ -107,6 +107,9 @@ fn the_first_episodes_cut_both_directions_and_read_after_a_restart_of_all() {
         let edits = Vec::from_iter(records(&project).iter().map(|record| record["result"]["job"]["edit"].clone()));
         assert!(edits[2]["faults"][0]["crash"]["target"] == "all" && edits[2]["reads_first"] == true, "{}", edits[2]);
         assert!(edits[5]["faults"][0]["partition"]["shape"]["isolate"].is_string(), "{}", edits[5]);
+
+        let seed = &records(&project)[5]["result"]["job"]["seed"];
+        project.expect(&format!("run s.json --swarm --only-plan calm --seed {seed}"), 0, "3 clients, 8 keys");
     }
 }
 

@@ -121,6 +121,12 @@ impl Swarm {
         self.attempts(seed).find_map(|draws| self.attempt(&draws, overrides, None))
     }
 
+    /// Returns whether the first draw for a seed keeps the clients and the network of the scenario.
+    #[doc(hidden)]
+    pub fn is_ordinary(&self, seed: u64) -> bool {
+        self.attempts(seed).next().is_some_and(|draws| draws.are_ordinary())
+    }
+
     /// Returns the scenario without changes, and with the faults of its plan.
     pub fn plain(&self) -> &dyn Runnable {
         &*self.plain

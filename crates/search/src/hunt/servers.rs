@@ -101,6 +101,8 @@ pub(super) struct Servers<'a> {
     runs: usize,
     /// The first seed of the runs that now share a start.
     boot_seed: u64,
+    /// The latest seed that keeps the workload. The user has fitted that to the servers, so first tries use it.
+    ordinary_seed: Option<u64>,
 }
 
 impl<'a> Servers<'a> {
@@ -127,6 +129,7 @@ impl<'a> Servers<'a> {
             is_first_shard: shard == 0,
             runs: 0,
             boot_seed: 0,
+            ordinary_seed: None,
         }
     }
 
@@ -135,7 +138,11 @@ impl<'a> Servers<'a> {
         if self.runs.is_multiple_of(RUNS_PER_BOOT) {
             self.boot_seed = seed;
         }
+        if self.candidates[cluster.short].swarm.is_ordinary(seed) {
+            self.ordinary_seed = Some(seed);
+        }
         self.runs += 1;
+
         if self.runs == 1 && self.is_first_shard {
             return (Turn::Own, Job::as_written(self.candidates, seed));
         }
@@ -166,8 +173,10 @@ impl<'a> Servers<'a> {
         // A turn that has nothing to try goes to a short run too.
         let mut job = job.unwrap_or_else(|| {
             let steps = self.episodes.next_basic().unwrap_or_else(|| cluster.random_episode(draws));
-            let form = if self.untried.contains(&steps) { Form::Plain } else { Form::Varied };
-            short_run(seed, steps, form, cluster, draws)
+            match self.untried.contains(&steps) {
+                true => short_run(self.ordinary_seed.unwrap_or(seed), steps, Form::Plain, cluster, draws),
+                false => short_run(seed, steps, Form::Varied, cluster, draws),
+            }
         });
         // A branch keeps the start of its parent.
         if cluster.shares_boots && job.prefix().is_none() {
