@@ -83,6 +83,11 @@ impl Entry {
         !fails_sync || self.job.plan == cluster.short
     }
 
+    /// Clients hurry when the faults end. A branch ends them later, so a call that a client has caused would not come.
+    fn is_after_faults(&self) -> bool {
+        self.job.mutation.as_ref().is_some_and(|mutation| mutation.length <= self.points.own.time)
+    }
+
     /// Further cuts could then leave no majority at all.
     fn is_during_fault(&self) -> bool {
         let InjectionPoint { armed_at, time, .. } = self.points.own;
@@ -154,7 +159,8 @@ impl PlaceState {
                 !points.is_sole_write,
             ])
         };
-        let rank = |entry: &Entry| (entry.misses, entry.job.plan != cluster.short, hides_loss(entry), tries(entry));
+        let rank =
+            |it: &Entry| (it.misses, it.job.plan != cluster.short, it.is_after_faults(), hides_loss(it), tries(it));
         let possible = self.entries.iter().filter(|entry| entry.allows(blow, cluster));
         let least = possible.clone().map(rank).min();
         let fresh: Vec<&Entry> = possible.filter(|entry| Some(rank(entry)) == least).collect();
