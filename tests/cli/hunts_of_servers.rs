@@ -123,6 +123,7 @@ fn each_fault_of_each_place_comes_once_and_shows_no_false_alarm() {
 
     let late = json_of(&project, "hunt s.json --seeds 0..120", 0);
     assert_eq!(late["places"]["pairs_tried"], late["places"]["pairs"], "{late}");
+    assert_eq!([&early, &late].map(|it| it["untested"].to_string().contains("fault got no try")), [true, false]);
     // Only the last words after an error are left.
     assert!(
         late["never_hit"].as_array().unwrap().iter().all(|place| place.to_string().contains("only after an error")),

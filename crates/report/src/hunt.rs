@@ -111,7 +111,7 @@ fn coverage(PlaceCount { seen, hit, branches, pairs, pairs_tried, crash_states }
     let mut lines = vec![format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))];
     lines.extend(pairs_tried.map(|tried| format!("           {tried} of {pairs} pairs of a place and a fault tried")));
     if crash_states > 0 {
-        lines.push(format!("restarts   from {}, of one node alone", count(crash_states, "crash state")));
+        lines.push(format!("restarts   from {}, to see whether one node starts", count(crash_states, "crash state")));
     }
     lines
 }
@@ -189,6 +189,10 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     }
     if let untried @ 1.. = hunt.untried_episodes {
         lines.push(format!("{} of faults got no short run", count(untried as u64, "kind")));
+    }
+    if let Some(untried @ 1..) = hunt.places.and_then(|places| places.pairs.checked_sub(places.pairs_tried?)) {
+        let pairs = count(untried as u64, "pair");
+        lines.push(format!("{pairs} of a place and a fault got no try: each needs a further seed, or several"));
     }
 
     for check in entry.untested_checks(scenario, &hunt.exercised) {
