@@ -20,7 +20,6 @@ pub(super) fn remark_on(node: NodeId, fact: &Fact) -> Option<Remark> {
         Fact::Damaged { how } => Remark::once(format!("on {node}, {how}")),
         Fact::Quiet { length } => Remark::once(format!("a program stops all faults for {length}")),
         Fact::Started { .. } => Remark::Count("test commands"),
-        Fact::Acknowledged { .. } => Remark::Count("acknowledged operations"),
         _ => return None,
     })
 }
