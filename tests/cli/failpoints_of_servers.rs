@@ -65,6 +65,21 @@ fn a_failpoint_that_can_never_strike_is_rejected() {
 }
 
 #[test]
+fn no_key_for_unsynced_changes_is_ignored() {
+    let project = Project::new("crash keys", "", json!({ "config": { "command": "sh", "driver": "sh" } }));
+    for (scenario, keys, code, part) in [
+        ("s.json", r#""unsynced":"torn""#, 0, "`faults[0].crash.unsynced` acts like `any`"),
+        ("s.json", r#""unsynced":"any","choice":"none""#, 2, "leave one of the two out"),
+        ("s.json", r#""unsynced":"Lost","choice":"data""#, 2, "leave one of the two out"),
+        ("raft", r#""choice":"none""#, 2, "expected `unsynced` for `raft`"),
+        ("raft", r#""unsynced":"lost""#, 0, "valid"),
+    ] {
+        let faults = format!(r#"faults=[{{"crash":{{"at":"1s","target":"n1",{keys}}}}}]"#);
+        project.expect(&format!("validate {scenario} --set {faults}"), code, part);
+    }
+}
+
+#[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_failpoint_strikes_exactly_at_its_call() {
     let project = register("exact", "", three_writes());

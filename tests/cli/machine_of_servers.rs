@@ -92,7 +92,8 @@ fn logs_of_seed(name: &str, mut config: Value, faults: &Value, seed: u64) -> (i3
     config["driver"] = json!(["sh", "-c", r#"while read line; do echo '{"type":"ok","value":null}'; done"#]);
     let scenario = json!({
         "about": name, "protocol": "servers", "nodes": 1, "config": config, "faults": faults,
-        "workload": { "clients": 1, "operations": 1 }, "run": { "for": "50s", "read_back": false },
+        "workload": { "clients": 1, "operations": 1, "mix": { "get": 1 } },
+        "run": { "for": "50s", "read_back": false },
     });
 
     let here = folder(name);
@@ -169,6 +170,27 @@ fn a_crash_spares_what_is_old_enough() {
         let crash = json!([{ "crash": { "at": "40s", "target": "n1", "for": "1s" } }]);
         let (_, log) = logs("machine-write-back", script, json!({ "write_back": age }), crash);
         assert_eq!((log.matches("found").count(), log.contains("found 30 files")), (2, survives), "{log}");
+    }
+}
+
+#[test]
+#[ignore = "needs user namespaces"]
+fn a_crash_keeps_what_its_keys_say() {
+    let script = "echo found $(ls | wc -l) $(cat * | wc -c); echo x >a; echo x >b";
+    for file_system in ["journaled", "posix"] {
+        let states = |mut crash: Value| {
+            (crash["at"], crash["target"], crash["for"]) = (json!("1s"), json!("n1"), json!("0s"));
+            let command = json!(["sh", "-c", format!("echo up; {script}; sleep 999")]);
+            let config = json!({ "command": command, "file_system": file_system });
+            BTreeSet::from_iter((0..8).map(|seed| {
+                let (_, log) = logs_of_seed("machine-choice", config.clone(), &json!([{ "crash": crash }]), seed);
+                log.split("logs: found ").nth(2).expect(&log)[..3].to_owned()
+            }))
+        };
+
+        assert_eq!(Vec::from_iter(states(json!({ "unsynced": "lost" }))), ["0 0"]);
+        assert!(states(json!({ "choice": "metadata" })).iter().all(|state| state.starts_with('2')));
+        assert!(states(json!({})).len() > 1);
     }
 }
 

@@ -105,6 +105,23 @@ fn disk_faults_reach_the_files() {
     }
 }
 
+#[test]
+fn a_crash_keeps_what_its_keys_say() {
+    let crash = |keys: &str| format!(r#"--set faults=[{{"crash":{{"at":"1s","target":"n1","for":"0s",{keys}}}}}]"#);
+
+    let folder = Folder::with("wal.c");
+    folder.expect("new --maelstrom --bin node --node-count 1 --out s.json -- never-synced", 0, "written");
+    for seed in 0..8 {
+        let trace = format!("trace s.json --seed {seed} --set run.for=2s --set disk.sync=0s --set run.read_back=false");
+        folder.expect(&format!("{trace} {}", crash(r#""choice":"data""#)), 0, "crashes");
+
+        let text = folder.expect(&format!("{trace} {}", crash(r#""unsynced":"lost""#)), 1, "the crash lost");
+        assert!(text.matches("recovered 0 records").count() == 2 && !text.contains("page_cache"), "{text}");
+    }
+
+    native_probe().expect(&format!("{PROBE} {}", crash(r#""unsynced":"lost""#)), 0, "without `config.page_cache`");
+}
+
 /// The program keeps its state in a service. With a weak service, each check must fail, in the run and in its history.
 #[test]
 fn every_workload_passes_and_fails() {

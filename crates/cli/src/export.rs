@@ -10,8 +10,13 @@ use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed};
 
 /// Returns a scenario whose schedule replays this run. The replay has the same digest.
 pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
-    if scenario.file.faults.iter().any(|fault| matches!(fault.kind, Kind::Failpoint(_))) {
-        warn_once("a schedule cannot contain a failpoint, so the file has the faults and the seed instead".to_owned());
+    let obstacle = scenario.file.faults.iter().find_map(|fault| match &fault.kind {
+        Kind::Failpoint(_) => Some("a failpoint"),
+        Kind::Crash(crash) => crash.choice.map(|_| "the `choice` of a crash"),
+        _ => None,
+    });
+    if let Some(what) = obstacle {
+        warn_once(format!("a schedule cannot contain {what}, so the file has the faults and the seed instead"));
         return scenario::text(&stamped(json!(ScenarioFile {
             seed: Some(Seed(seed)),
             seeds: None,

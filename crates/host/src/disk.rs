@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, Stable, Stream};
 use splitbrain_kernel::files::{
-    Change, Extent, Files, Inode, JournalKind, ROOT, Remains, Request, Synced, Tree, losses,
+    Change, Extent, Fate, Files, Inode, JournalKind, ROOT, Remains, Request, Synced, Tree, losses,
 };
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -203,9 +203,9 @@ impl Disk {
         self.files.draw_remains(choice, only, draws, sector)
     }
 
-    /// Returns what the power failure of a failpoint leaves. That stays the same when other faults go.
+    /// Returns what a power failure with a `choice` leaves. That stays the same when other faults go.
     pub fn chosen_remains(&self, choice: u32, node: NodeId, sector: usize) -> Option<Remains> {
-        self.draw_remains(Some(choice), &mut Stream::new(choice.into(), Purpose::Disk, node.index() as u64), sector)
+        self.draw_remains(Some(choice), &mut draws_of(choice, node), sector)
     }
 
     /// Returns one sentence for each file that differs after a power failure.
@@ -240,6 +240,24 @@ pub fn note_dirty_pages<N: Node<Stable: HasFolder>>(dirty_pages: Vec<Request>, c
     }
 }
 
+/// Returns the `choice` of the fault that has cut the power, if it has one.
+fn take_choice<N: Node>(cx: &Context<N>) -> Option<u32> {
+    cx.surroundings()?.failpoints.borrow_mut().disk_states.remove(&cx.id())
+}
+
+fn draws_of(choice: u32, node: NodeId) -> Stream {
+    Stream::new(choice.into(), Purpose::Disk, node.index() as u64)
+}
+
+/// Draws what a power failure does with each pending change on the simple disk of a WASI module.
+pub fn draw_fates<N: Node<Stable: HasFolder>>(sector: usize, draws: &mut Stream, cx: &Context<N>) -> Option<Vec<Fate>> {
+    let files = &cx.stable().folder().files;
+    match take_choice(cx) {
+        Some(choice) => files.draw_fates(Some(choice), &mut draws_of(choice, cx.id()), sector),
+        None => files.draw_fates(None, draws, sector),
+    }
+}
+
 /// Draws what a power failure has left of the pending changes.
 pub fn recover<N: Node<Stable: HasFolder, Family: Family<Fact: From<LogLine>>>>(
     sector: usize,
@@ -247,10 +265,7 @@ pub fn recover<N: Node<Stable: HasFolder, Family: Family<Fact: From<LogLine>>>>(
     cx: &mut Context<N>,
 ) {
     let disk = cx.stable().folder();
-    let failpoints = cx.surroundings().map(|surroundings| surroundings.failpoints.clone()).unwrap_or_default();
-    let choice = failpoints.borrow_mut().disk_states.remove(&cx.id());
-
-    let remains = match choice {
+    let remains = match take_choice(cx) {
         Some(choice) => disk.chosen_remains(choice, cx.id(), sector),
         None => disk.draw_remains(None, draws, sector),
     };

@@ -145,8 +145,8 @@ impl Files {
     }
 
     /// Draws the fate of each pending change. Returns `None` if a crash changes nothing.
-    pub fn draw_fates(&self, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
-        let mut fates = self.unordered().draw_fates(draws, sector)?;
+    pub fn draw_fates(&self, choice: Option<u32>, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
+        let mut fates = self.unordered().draw_fates(choice, draws, sector)?;
         self.unordered().order_names(&mut fates);
         Some(fates)
     }

@@ -82,6 +82,10 @@ impl Program {
         matches!(loaded().get(&key(config)), Some(Program::Native(_)))
     }
 
+    pub fn is_native(config: &Config) -> bool {
+        matches!(loaded().get(&key(config)), Some(Program::Supervised(_) | Program::Native(_)))
+    }
+
     /// Returns the program of a configuration that has been checked.
     pub fn of(config: &Config) -> Program {
         loaded().get(&key(config)).expect("the check has loaded it").clone()

@@ -18,14 +18,19 @@ pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
 
 /// Reports the first fault that can never occur in these surroundings.
 fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+    let has_programs = harness.runs_servers || harness.has_processes;
     file.faults.iter().enumerate().find_map(|(place, fault)| {
         let key = format!("faults[{place}].{}", fault.kind.word());
-        if matches!(fault.kind, Kind::Kill(_)) && !harness.runs_servers && !harness.has_processes {
+        if matches!(fault.kind, Kind::Kill(_)) && !has_programs {
             let why = format!(
                 "only `servers` and `maelstrom` have processes to kill: expected `crash` for `{}`",
                 file.protocol
             );
             return Some(Problem::at(key, why));
+        }
+        if matches!(&fault.kind, Kind::Crash(crash) if crash.choice.is_some()) && !has_programs {
+            let why = format!("only `servers` and `maelstrom` have files: expected `unsynced` for `{}`", file.protocol);
+            return Some(Problem::at(format!("{key}.choice"), why));
         }
         if matches!(fault.kind, Kind::Members(_)) && harness.administrator.is_none() {
             let why = "this cluster has no administrator: expected `raft` or `multi-paxos` with `config.membership`, \

@@ -209,6 +209,7 @@ impl Scenario {
     /// Rewrites the short forms, zones and roles in the JSON of a variant.
     pub(crate) fn spell_out(&self, variant: &mut Value) {
         short_forms::expand(variant);
+        short_forms::expand_lost_changes(variant);
         roles::resolve(variant, &self.roles);
     }
 
@@ -290,6 +291,7 @@ fn as_written(text: &str, overrides: &[String]) -> Result<Value, Problem> {
         apply_override(&mut value, change)?;
         short_forms::expand(&mut value);
     }
+    short_forms::expand_lost_changes(&mut value);
     Ok(value)
 }
 

@@ -4,6 +4,7 @@ use crate::{Prepared, Scenario, full_path};
 use serde_json::Value;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_engine::config::WorkloadConfig;
+use splitbrain_engine::faults::declared::{Kind, Unsynced};
 
 impl Prepared {
     /// Returns a warning for each unused option with a value other than its default. A resolved scenario contains all
@@ -46,7 +47,27 @@ impl Prepared {
         if is_written && self.has_idle_clients() {
             warnings.push(self.without_effect("workload.clients", "`workload.rate` replaces the clients"));
         }
+        if is_written && self.protocol().is_external {
+            warnings.extend(self.unused_fates(abilities.keeps_all_writes));
+        }
         warnings
+    }
+
+    /// Finds the crashes that ask for a state which the files of programs do not get.
+    fn unused_fates(&self, keeps_all_writes: bool) -> impl Iterator<Item = String> {
+        self.declared.file.faults.iter().enumerate().filter_map(move |(place, fault)| {
+            let Kind::Crash(crash) = &fault.kind else { return None };
+            let key = format!("faults[{place}].crash");
+
+            // Files are not a log of records, of which a crash could keep the first ones or tear the last.
+            let is_about_records = matches!(crash.unsynced, Unsynced::Partly | Unsynced::Torn);
+            if keeps_all_writes && (is_about_records || crash.choice.is_some()) {
+                return Some(self.about_key(&key, "loses no write of a native program without `config.page_cache`"));
+            }
+
+            let what = "acts like `any` on the files of a program; use `choice` to select what survives";
+            is_about_records.then(|| self.about_key(&format!("{key}.unsynced"), what))
+        })
     }
 
     /// A chart or an override can give any scenario a rate, and then means to replace its clients.
@@ -64,8 +85,12 @@ impl Prepared {
     }
 
     fn without_effect(&self, key: &str, why: &str) -> String {
+        self.about_key(key, &format!("has no effect, because {why}"))
+    }
+
+    fn about_key(&self, key: &str, what: &str) -> String {
         let place = self.scenario.place_of(key).map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
-        format!("{}{place}: `{key}` has no effect, because {why}", self.scenario.origin)
+        format!("{}{place}: `{key}` {what}", self.scenario.origin)
     }
 }
 

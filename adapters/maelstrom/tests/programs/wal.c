@@ -3,6 +3,7 @@
 // The first argument plants a mistake:
 //   no-checksum                recovery trusts every complete record
 //   acknowledged-before-fsync  the reply leaves before the record is durable
+//   never-synced               no record becomes durable
 //   torn-tail-kept             new records follow a torn one, where recovery never finds them
 //   fsync-retried              a failed fsync is repeated; this shows only with `config.sync_failures`
 #include <fcntl.h>
@@ -79,7 +80,7 @@ static void store(uint32_t key, uint32_t value, const char *type) {
     must(write(wal, &record, sizeof record) == sizeof record, "write");
     apply(record);
     if (planted("acknowledged-before-fsync")) reply(type, NULL, 0);
-    must(fsync(wal) == 0 || (planted("fsync-retried") && fsync(wal) == 0), "fsync");
+    must(planted("never-synced") || fsync(wal) == 0 || (planted("fsync-retried") && fsync(wal) == 0), "fsync");
     if (!planted("acknowledged-before-fsync")) reply(type, NULL, 0);
 }
 

@@ -89,6 +89,8 @@ pub struct Abilities {
     pub trusts_clocks: bool,
     /// Whether the servers must survive a power failure.
     pub is_durable: bool,
+    /// Whether a crash keeps all that the programs have written, because they have no page cache.
+    pub keeps_all_writes: bool,
     /// Whether they become ready before the run begins.
     pub has_setup: bool,
     /// Sentences about files of the user that nothing uses.

@@ -183,7 +183,7 @@ pub struct Failpoints {
     pub struck: Vec<Strike>,
     /// The occurrences that keep threads from running.
     pub holding: BTreeSet<usize>,
-    /// For each node that has lost power at a failpoint, the number that selects what its disk has kept.
+    /// For each node that has lost power, the number that selects what its disk has kept, if the fault has one.
     pub disk_states: BTreeMap<NodeId, u32>,
     /// The hashes of the paths that servers have created as mkstemp(3) does.
     pub temporary_files: SortedSet<u64>,

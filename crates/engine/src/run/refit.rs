@@ -12,6 +12,10 @@ impl TimedRun<'_> {
         let fault = self.plan[by].fault;
         let Kind::Crash(crash) = &self.setup.faults[fault].kind else { return false };
 
+        if let Some(choice) = crash.choice {
+            self.failpoints().disk_states.entry(node).or_insert(choice);
+        }
+
         let is_emptied = crash.disk == RestartDisk::Empty && self.may_lose(fault, node);
         if is_emptied {
             self.nodes.empty_disk(node, &mut self.cluster);

@@ -26,17 +26,21 @@ pub enum Fate {
 
 impl Unordered {
     pub fn draw_remains(&self, choice: Option<u32>, draws: &mut Stream, sector: usize) -> Option<Remains> {
-        let mut fates = match choice {
-            Some(choice) => self.choose_fates(choice, draws, sector)?,
-            None => self.draw_fates(draws, sector)?,
-        };
+        let mut fates = self.draw_fates(choice, draws, sector)?;
         self.order_each_name(&mut fates);
         self.scatter(&mut fates, draws, sector);
         Some(Remains { tree: self.remains(&fates, sector), unsynced: fates.len() })
     }
 
     /// Draws the fate of each pending change. Returns `None` if a crash changes nothing.
-    pub fn draw_fates(&self, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
+    pub fn draw_fates(&self, choice: Option<u32>, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
+        match choice {
+            Some(choice) => self.choose_fates(choice, draws, sector),
+            None => self.independent_fates(draws, sector),
+        }
+    }
+
+    fn independent_fates(&self, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
         let loses_all = draws.below(4) == 0;
         let fate = |Pending { change, .. }: &Pending| match (change, draws.below(4)) {
             _ if loses_all => Fate::Lost,
@@ -53,7 +57,7 @@ impl Unordered {
     /// Returns the fates with this number. Among many changes, independent draws would hardly ever give the states that
     /// show a missing barrier: all changes but one, one alone, only the names, or only the data.
     fn choose_fates(&self, choice: u32, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
-        let independent = self.draw_fates(draws, sector)?;
+        let independent = self.independent_fates(draws, sector)?;
         let one = draws.below(self.pending.len().max(1) as u64) as usize;
 
         let fate = |(place, Pending { change, .. }): (usize, &Pending)| {

@@ -150,7 +150,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
                 cx.write(disk::Record::Mount(file_system).into());
             }
             cx.set_timer(Timer::WriteBack, disk::write_back_period(cx.config().write_back()));
-        } else if let Some(fates) = cx.stable().folder.files.draw_fates(&mut random, cx.config().sector as usize) {
+        } else if let Some(fates) = disk::draw_fates(cx.config().sector as usize, &mut random, cx) {
             let sentences = cx.stable().folder.files.describe(&fates);
             sentences.into_iter().for_each(|sentence| cx.log_as(LogKind::Damage, || sentence));
             cx.write(Record::Crash(fates));

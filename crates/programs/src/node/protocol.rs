@@ -88,6 +88,7 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
     fn harness(config: &Config, nodes: u32) -> Harness {
         let mut harness = Harness::default();
         harness.has_processes = true;
+        harness.abilities.keeps_all_writes = !config.page_cache && Program::is_native(config);
         harness.helpers = u32::from(config.as_maelstrom && config.services);
         harness.has_local_clients = config.as_maelstrom;
         harness.allows_idle_faults = config.as_maelstrom;

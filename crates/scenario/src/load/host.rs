@@ -11,6 +11,9 @@ use std::path::{Path, PathBuf};
 
 type Variables = BTreeMap<String, String>;
 
+/// The protocols whose nodes are the user's programs.
+pub(super) const WITH_PROGRAMS: [&str; 3] = ["servers", "maelstrom", "maelstrom-log"];
+
 /// The number of names in a path such as `package/part/module.py`, by which a search could find another file.
 const DEPTH_MAX: usize = 4;
 
@@ -86,7 +89,7 @@ fn namesakes<'a>(file: &'a Path, places: &'a [PathBuf]) -> impl Iterator<Item = 
 
 /// Programs saw the host's processor in earlier releases, and their runs depend on it.
 pub(super) fn keep_real_cpu(file: &mut ScenarioFile) {
-    if ["servers", "maelstrom", "maelstrom-log"].contains(&file.protocol.as_str()) && file.is_of_release() {
+    if WITH_PROGRAMS.contains(&file.protocol.as_str()) && file.is_of_release() {
         file.config.entry("host").or_insert(json!({ "cpu": "real" }));
     }
 }

@@ -1,5 +1,6 @@
 //! Rewrites the forms that users write from memory, if they have only one meaning. Anything else stays for its error.
 
+use super::host::WITH_PROGRAMS;
 use super::overrides::lose_between_nodes;
 use super::read;
 use super::sentence::is_time;
@@ -7,7 +8,7 @@ use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
 use splitbrain_core::spec::names::meant;
 use splitbrain_engine::config::WorkloadConfig;
-use splitbrain_engine::faults::declared::KINDS;
+use splitbrain_engine::faults::declared::{KINDS, Unsynced};
 
 type Object = Map<String, Value>;
 
@@ -45,7 +46,7 @@ const SECTION_KEYS: [[&str; 3]; 8] = [
     ["network", "regions", "zones"],
     ["network", "links", "overrides"],
 ];
-/// The names for the `choice` of a failpoint, each at its number.
+/// The names for the `choice` of a power failure, each at its number.
 const SURVIVORS: [&str; 7] = ["none", "data", "metadata", "all-but-one", "one", "last", "some"];
 /// The shapes that have a value, and can therefore stand directly in a fault.
 pub(super) const SHAPES: [&str; 5] = ["groups", "links", "isolate", "one-way-in", "one-way-out"];
@@ -90,6 +91,26 @@ pub(super) fn expand(scenario: &mut Value) -> Vec<usize> {
     }
 
     super::context::expand_faults(keys)
+}
+
+/// By default, files keep a random part of their unsynced changes. Only the text tells that default from a written
+/// `"unsynced": "lost"`, which therefore becomes the `choice` that keeps nothing.
+pub(super) fn expand_lost_changes(scenario: &mut Value) {
+    let Some(keys) = scenario.as_object_mut().filter(|keys| is_one_of(keys, &WITH_PROGRAMS)) else { return };
+
+    let faults = items(keys.get_mut("faults")).filter_map(Value::as_object_mut).flatten();
+    for (_, crash) in faults.filter(|(kind, _)| meant(kind, &["crash"]).is_some()) {
+        if crash.get("unsynced").and_then(|fate| read::<Unsynced>(fate).ok()) != Some(Unsynced::Lost) {
+            continue;
+        }
+
+        if crash["choice"].is_null() {
+            crash["choice"] = json!(0);
+        } else if crash["choice"] != 0 {
+            // The check of the fault rejects the two keys together, but cannot see a default.
+            crash["unsynced"] = json!(Unsynced::Any);
+        }
+    }
 }
 
 pub(super) fn is_one_of(keys: &Object, protocols: &[&str]) -> bool {
@@ -218,7 +239,7 @@ pub(super) fn expand_keys_of_fault(fault: &mut Value) {
         if known.keys.contains(&"target") {
             ["node", "nodes", "targets"].iter().for_each(|other| rename(keys, other, "target"));
         }
-        if let Some(choice) = keys.get_mut("choice").filter(|_| known.keys.contains(&"does"))
+        if let Some(choice) = keys.get_mut("choice").filter(|_| ["crash", "failpoint"].contains(&known.word))
             && let Some(number) = SURVIVORS.iter().position(|name| choice == name)
         {
             *choice = json!(number);

@@ -35,6 +35,10 @@ fault_kinds! {
         /// The keys of `config` that have other values at this node from the restart on.
         #[serde(default, skip_serializing_if = "Map::is_empty")]
         config: Map<String, Value>,
+        /// For servers and programs: a number that selects what survives of the unsynced changes of files. 0 leaves
+        /// none, as does `"unsynced": "lost"` in a scenario file. Default: a random one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        choice: Option<u32>,
     }
 
     /// A node freezes and resumes later without noticing (SIGSTOP, a long GC pause). Incoming events wait, and the
@@ -258,6 +262,9 @@ impl Fault {
                 check_interval(strobe.period, lasts).map_err(|why| ("change.strobe.period", why))
             }
             Kind::Damage(damage) => check_pattern(&damage.files).map_err(|why| ("files", why)),
+            Kind::Crash(crash) if crash.choice.is_some() && !crash.unsynced.is_lost() => {
+                Err(("unsynced", "`choice` already says what survives: leave one of the two out".to_owned()))
+            }
             Kind::Failpoint(failpoint) => failpoint.check(self.timing.length),
             Kind::Request(_) => self.check_request(),
             Kind::Members(_) => match self.target {
