@@ -76,8 +76,8 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         let with = |key| instead(&error, (key, "protocol"), "an experiment", "chart");
         crate::read::Kind::KEYS_OF_EXPERIMENTS.into_iter().find_map(with).unwrap_or(Failure::Scenario(error))
     })?;
-    // The variants of a swarm may use an option that the scenario itself does not.
-    if opened.swarm.is_none() {
+    // The variants of a swarm may use an option that the scenario itself does not. Programs keep their options.
+    if opened.swarm.is_none() || opened.entry.is_external() {
         opened.ready.warnings().into_iter().for_each(warn_once);
     }
     if let Some(restored) = host::restored(&*opened.ready).filter(|_| catalog.progress.is_some()) {

@@ -34,6 +34,11 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
         return Ok(vec![Candidate { plan: chosen.to_owned(), swarm: own }]);
     }
 
+    // Plans replace the faults of the file, so a change to one of those has nothing to act on.
+    let first_list = overrides.iter().position(|change| path_of(change) == "faults").unwrap_or(overrides.len());
+    let is_of_one_fault = |change: &mut String| ["faults.", "faults["].iter().any(|it| path_of(change).starts_with(it));
+    overrides.extract_if(..first_list, is_of_one_fault).for_each(drop);
+
     // This names a fault of the scenario, so it would make every plan invalid.
     if own.declared().file.expect.blocks.is_some() {
         overrides.push("expect.blocks=null".to_owned());
@@ -67,6 +72,10 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
         candidates.insert(0, Candidate { plan: OWN.to_owned(), swarm: own });
     }
     Ok(candidates)
+}
+
+fn path_of(change: &str) -> &str {
+    change.split(['+', '=']).next().unwrap_or_default().trim()
 }
 
 /// Returns the overrides of the first candidate without those that [`candidates`] has added. Returns `None` for
