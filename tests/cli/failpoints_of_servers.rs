@@ -71,6 +71,7 @@ fn no_key_for_unsynced_changes_is_ignored() {
         ("s.json", r#""unsynced":"torn""#, 0, "`faults[0].crash.unsynced` acts like `any`"),
         ("s.json", r#""unsynced":"any","choice":"none""#, 2, "leave one of the two out"),
         ("s.json", r#""unsynced":"Lost","choice":"data""#, 2, "leave one of the two out"),
+        ("s.json", r#""unsynced":null,"choice":"Data""#, 0, "valid"),
         ("raft", r#""choice":"none""#, 2, "expected `unsynced` for `raft`"),
         ("raft", r#""unsynced":"lost""#, 0, "valid"),
     ] {

@@ -12,7 +12,7 @@ use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed};
 pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
     let obstacle = scenario.file.faults.iter().find_map(|fault| match &fault.kind {
         Kind::Failpoint(_) => Some("a failpoint"),
-        Kind::Crash(crash) => crash.choice.map(|_| "the `choice` of a crash"),
+        Kind::Crash(crash) => crash.choice.map(|_| "a crash that says what files keep"),
         _ => None,
     });
     if let Some(what) = obstacle {

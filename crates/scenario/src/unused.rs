@@ -65,7 +65,7 @@ impl Prepared {
                 return Some(self.about_key(&key, "loses no write of a native program without `config.page_cache`"));
             }
 
-            let what = "acts like `any` on the files of a program; use `choice` to select what survives";
+            let what = "acts like `any` on the files of a program: they keep a random part of their unsynced changes";
             is_about_records.then(|| self.about_key(&format!("{key}.unsynced"), what))
         })
     }

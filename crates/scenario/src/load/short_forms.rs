@@ -240,9 +240,13 @@ pub(super) fn expand_keys_of_fault(fault: &mut Value) {
             ["node", "nodes", "targets"].iter().for_each(|other| rename(keys, other, "target"));
         }
         if let Some(choice) = keys.get_mut("choice").filter(|_| ["crash", "failpoint"].contains(&known.word))
-            && let Some(number) = SURVIVORS.iter().position(|name| choice == name)
+            && let Some(number) =
+                SURVIVORS.iter().position(|name| choice.as_str().is_some_and(|it| it.eq_ignore_ascii_case(name)))
         {
             *choice = json!(number);
+        }
+        if known.keys.contains(&"unsynced") && keys.get("unsynced").is_some_and(Value::is_null) {
+            keys.remove("unsynced");
         }
         if known.keys.contains(&"change") {
             expand_change_of_clock(keys);

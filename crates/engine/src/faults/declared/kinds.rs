@@ -26,7 +26,7 @@ fault_kinds! {
         /// Crashes a second time, at this point after the restart.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         again: Option<Inside>,
-        /// The fate of records that were not synced.
+        /// The fate of records that were not synced. Default: `lost`, but the files of programs keep a random part.
         #[serde(default, skip_serializing_if = "Unsynced::is_lost")]
         unsynced: Unsynced,
         /// The disk with which the node restarts.
@@ -35,8 +35,8 @@ fault_kinds! {
         /// The keys of `config` that have other values at this node from the restart on.
         #[serde(default, skip_serializing_if = "Map::is_empty")]
         config: Map<String, Value>,
-        /// For servers and programs: a number that selects what survives of the unsynced changes of files. 0 leaves
-        /// none, as does `"unsynced": "lost"` in a scenario file. Default: a random one.
+        /// For servers and programs: the unsynced changes of files that survive, as a number or as `none` (0), `data`,
+        /// `metadata`, `all-but-one`, `one`, `last` or `some`. Default: a random number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         choice: Option<u32>,
     }
@@ -262,9 +262,10 @@ impl Fault {
                 check_interval(strobe.period, lasts).map_err(|why| ("change.strobe.period", why))
             }
             Kind::Damage(damage) => check_pattern(&damage.files).map_err(|why| ("files", why)),
-            Kind::Crash(crash) if crash.choice.is_some() && !crash.unsynced.is_lost() => {
-                Err(("unsynced", "`choice` already says what survives: leave one of the two out".to_owned()))
-            }
+            Kind::Crash(crash) if crash.choice.is_some() && !crash.unsynced.is_lost() => Err((
+                "unsynced",
+                "`choice` already says what survives: leave one of the two out, or set it to null".to_owned(),
+            )),
             Kind::Failpoint(failpoint) => failpoint.check(self.timing.length),
             Kind::Request(_) => self.check_request(),
             Kind::Members(_) => match self.target {
