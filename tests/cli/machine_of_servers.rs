@@ -196,6 +196,23 @@ fn a_crash_keeps_what_its_keys_say() {
 
 #[test]
 #[ignore = "needs user namespaces"]
+fn a_crash_during_a_sync_can_keep_a_part_unless_the_disk_stalls() {
+    let script = "echo up; echo found $(wc -c <f); sleep 1; echo later >f; sync f; sleep 999";
+    let config = json!({ "command": ["sh", "-c", script], "files": { "f": "old" } });
+    let sizes = |fault_of_disk: Value| {
+        let faults = json!([fault_of_disk, { "crash": { "at": "1500ms", "target": "n1", "for": "1s" } }]);
+        String::from_iter(BTreeSet::from_iter((0..24).filter_map(|seed| {
+            let (_, log) = logs_of_seed("machine-slow-sync", config.clone(), &faults, seed);
+            log.split("logs: found ").nth(2).expect(&log).chars().next()
+        })))
+    };
+
+    assert_eq!(sizes(json!({ "disk-slow": { "at": "500ms", "for": "2s", "target": "n1", "sync": "1s" } })), "036");
+    assert_eq!(sizes(json!({ "disk-stall": { "at": "500ms", "for": "2s", "target": "n1" } })), "3");
+}
+
+#[test]
+#[ignore = "needs user namespaces"]
 fn the_page_cache_of_a_program_survives_a_kill_but_not_a_crash() {
     let here = folder("machine-page-cache");
     for (fault, sync, survives) in [("kill", "", true), ("crash", "", false), ("crash", "sync .", true)] {

@@ -175,6 +175,10 @@ impl Stable for Disk {
         }
     }
 
+    fn is_of_cache(record: &Record) -> bool {
+        matches!(record, Record::Change { .. })
+    }
+
     fn damage(record: &mut Record) -> bool {
         let Record::Change { change, is_damaged, .. } = record else { return false };
         *is_damaged = change.damage();

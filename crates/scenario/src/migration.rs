@@ -75,6 +75,8 @@ impl Prepared {
             "the start of a driver and `gettimeofday` take turns"
         } else if file.faults.iter().any(is_for_follower) && !self.protocol().is_external {
             "a `follower` can be any node but the leader"
+        } else if self.protocol().is_external && file.faults.iter().any(|fault| matches!(fault.kind, Kind::Crash(_))) {
+            "a crash loses all changes that wait for `disk.sync`"
         } else {
             return None;
         };

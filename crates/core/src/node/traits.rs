@@ -42,6 +42,13 @@ pub trait Stable: Default + Clone {
         false
     }
 
+    /// Returns whether a record only describes a page cache. The node then draws its fate at the next start.
+    #[doc(hidden)]
+    fn is_of_cache(record: &Self::Record) -> bool {
+        let _ = record;
+        false
+    }
+
     /// Returns a record that silently damages one piece of this data, for the fault `bit-rot`. `draw` is a random
     /// number that selects the piece. With `None`, the default, there is nothing to damage.
     ///

@@ -1,10 +1,10 @@
 //! Crashes and restarts. A node stays down until all crashes that have hit it are over.
 
-use crate::faults::plan::{NodeFault, Window};
+use crate::faults::plan::{NodeFault, Remains, Window};
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
 use crate::run::transport::TimedTransport;
-use splitbrain_core::node::{Nanos, NodeId, external};
+use splitbrain_core::node::{Nanos, NodeId, Revision, external};
 
 /// What keeps a node down.
 #[derive(Clone, Copy, Default)]
@@ -36,7 +36,7 @@ impl TimedTransport {
 }
 
 impl TimedRun<'_> {
-    pub fn crash_target(&mut self, node: NodeId, crash: PendingCrash) {
+    pub fn crash_target(&mut self, node: NodeId, mut crash: PendingCrash) {
         if !self.cluster.is_up(node) {
             return self.crash_while_down(node, crash);
         }
@@ -51,6 +51,12 @@ impl TimedRun<'_> {
             }
             self.cluster.disarm_crash(node);
             self.queued_crashes.push((node, waiting));
+        }
+
+        // A stalled disk has received no part of the latest changes to a page cache. Earlier releases always lost them.
+        let is_stalled = self.transport.active_faults.no_sync_completes(node).is_some();
+        if matches!(crash.remains, Remains::Nothing) && (is_stalled || self.cluster.revision <= Revision::Fourth) {
+            crash.remains = Remains::Exactly(0);
         }
 
         self.transport.pending_crashes[node.index()] = Some(crash);

@@ -156,7 +156,7 @@ impl<N: Node> Disk<N> {
     pub fn crash(&self, remains: Remains) -> (u64, Loss) {
         let written = self.tail.len() as u64;
         let kept = match remains {
-            Remains::Nothing => 0,
+            Remains::Nothing => self.tail.iter().take_while(|record| N::Stable::is_of_cache(record)).count() as u64,
             Remains::Exactly(count) => count.min(written),
             Remains::First(word) => below(word, written + 1),
             Remains::Torn(word) => below(word, written.max(1)),

@@ -101,6 +101,13 @@ impl Stable for Disk {
         }
     }
 
+    fn is_of_cache(record: &Record) -> bool {
+        match record {
+            Record::Folder(record) => disk::Disk::is_of_cache(record),
+            _ => matches!(record, Record::Change { .. } | Record::Mark(_)),
+        }
+    }
+
     fn damage(record: &mut Record) -> bool {
         if let Record::Folder(record) = record {
             return disk::Disk::damage(record);
