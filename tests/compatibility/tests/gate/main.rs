@@ -5,10 +5,82 @@
 mod drivers;
 mod interrupts;
 mod json;
+mod links;
 mod old_names;
 mod options;
 mod release;
 mod transcript;
+
+mod release_39550568 {
+    use crate::release::Release;
+    use crate::{links, options, transcript};
+
+    const RELEASE: Release = Release {
+        name: "39550568",
+        programs: &[
+            // This file has not changed since 1638fea.
+            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
+            ("faults", env!("CARGO_BIN_EXE_faults-39550568")),
+        ],
+    };
+
+    #[test]
+    fn every_option_is_accepted() {
+        options::check(&RELEASE, "options.txt");
+    }
+
+    #[test]
+    fn examples_give_the_same_results() {
+        transcript::check(&RELEASE, "examples");
+    }
+
+    #[test]
+    fn json_output_keeps_its_keys() {
+        transcript::check(&RELEASE, "json");
+    }
+
+    #[test]
+    fn sentences_give_the_same_runs() {
+        transcript::check(&RELEASE, "sentences");
+    }
+
+    #[test]
+    fn scenarios_give_the_same_runs() {
+        transcript::check(&RELEASE, "scenarios");
+    }
+
+    #[test]
+    fn failures_and_saved_branches_give_the_same_runs() {
+        transcript::check(&RELEASE, "replays");
+    }
+
+    #[test]
+    fn experiments_give_the_same_results() {
+        transcript::check(&RELEASE, "experiments");
+    }
+
+    #[test]
+    fn nines_keeps_its_keys() {
+        transcript::check(&RELEASE, "nines");
+    }
+
+    #[test]
+    fn results_of_shards_merge() {
+        transcript::check(&RELEASE, "shards");
+    }
+
+    #[test]
+    fn links_give_the_same_runs() {
+        links::check(&RELEASE);
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    #[ignore = "needs namespaces"]
+    fn packed_failures_and_programs_run() {
+        transcript::check(&RELEASE, "packed");
+    }
+}
 
 mod release_cb24a9e2 {
     use crate::release::Release;

@@ -1,0 +1,4 @@
+protocol: hash-table
+nodes: 5
+failures:
+  disks: { afr: 2%, mttr: 1d }

@@ -1,0 +1,2 @@
+#!/bin/sh
+grep -qx -e old -e new state

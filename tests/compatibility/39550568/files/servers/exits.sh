@@ -1,0 +1,4 @@
+#!/bin/sh
+echo ready
+sleep 0.5
+exit 1

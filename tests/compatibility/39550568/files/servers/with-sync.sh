@@ -1,0 +1,4 @@
+#!/bin/sh
+echo new >next
+sync next
+mv next state
