@@ -9,7 +9,7 @@ use splitbrain_report::problems;
 use splitbrain_scenario::ScenarioError;
 use std::fmt;
 use std::io::{self, ErrorKind, Write};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 /// The reason why a command ended without a verdict.
@@ -101,13 +101,46 @@ pub(crate) fn print_json(value: &serde_json::Value) -> Result<(), Failure> {
     print_data(&format!("{value:#}\n"))
 }
 
+/// The most bytes that a pipe takes completely or not at all (`PIPE_BUF`).
+const PIECE_MAX: usize = if cfg!(target_os = "linux") { 4096 } else { 512 };
+
+static PIECES_PRINTED: AtomicUsize = AtomicUsize::new(0);
+static IS_PRINTING: AtomicBool = AtomicBool::new(false);
+
+/// Returns a number that changes as long as the output makes progress.
+pub(crate) fn pieces_printed() -> usize {
+    PIECES_PRINTED.load(Ordering::Relaxed)
+}
+
+/// Returns whether a thread is writing to standard output, or waits for its reader.
+pub(crate) fn is_printing() -> bool {
+    IS_PRINTING.load(Ordering::Relaxed)
+}
+
 /// Prints bytes without escaping them.
 pub(crate) fn print_bytes(bytes: &[u8]) -> Result<(), Failure> {
     if reader_has_gone() {
         return Ok(());
     }
     let mut out = io::stdout().lock();
-    out.write_all(bytes).and_then(|()| out.flush()).or_else(output_failed)
+    IS_PRINTING.store(true, Ordering::Relaxed);
+    let written = write_in_pieces(&mut out, bytes);
+    IS_PRINTING.store(false, Ordering::Relaxed);
+    written.or_else(output_failed)
+}
+
+/// Writes a few whole lines at a time. If an interrupt ends the program, a pipe then holds no part of a line, unless
+/// that line is longer than [`PIECE_MAX`].
+fn write_in_pieces(out: &mut impl Write, mut bytes: &[u8]) -> io::Result<()> {
+    while !bytes.is_empty() {
+        let most = &bytes[..bytes.len().min(PIECE_MAX)];
+        let length = most.iter().rposition(|byte| *byte == b'\n').map_or(most.len(), |last| last + 1);
+        let (piece, rest) = bytes.split_at(length);
+        out.write_all(piece)?;
+        PIECES_PRINTED.fetch_add(1, Ordering::Relaxed);
+        bytes = rest;
+    }
+    out.flush()
 }
 
 /// Converts an error of standard output. If the reader has closed it, this is not a failure.

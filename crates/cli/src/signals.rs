@@ -4,7 +4,9 @@
 //! immediately. A second signal ends every command immediately. Terminals and supervisors often send the same signal
 //! twice, so further signals within [`ONE_WISH`] are ignored.
 
-use crate::output::say;
+mod patience;
+
+use crate::output::{is_printing, say};
 use crate::write::remove_unfinished;
 use splitbrain_engine::run::interrupt;
 use std::sync::Mutex;
@@ -14,8 +16,6 @@ use std::time::Duration;
 
 /// Signals within this time after the first one are duplicates.
 const ONE_WISH: Duration = Duration::from_millis(250);
-/// The time that a command has for its report. Every command ends within two seconds.
-const PATIENCE: Duration = Duration::from_millis(1800);
 /// How often to check for an interrupt during work that does not check for it itself.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// The stack size of a worker thread, in bytes: the same as for the main thread.
@@ -55,7 +55,7 @@ pub(crate) fn install() {
     let _ = ctrlc::set_handler(hear);
 }
 
-#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits, outside of every run")]
+#[expect(clippy::disallowed_types, reason = "a person waits, outside of every run")]
 fn hear() {
     let now = std::time::Instant::now();
     let mut first = FIRST.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
@@ -64,10 +64,13 @@ fn hear() {
         None if LISTENING.load(Ordering::SeqCst) > 0 => {
             *first = Some(now);
             interrupt::set();
-            // A handler of a node may never return, and does not check the flag.
+            // A handler of a node may never return, and does not check the flag. A reader may never read again.
             let _ = std::thread::Builder::new().name("patience".to_owned()).spawn(|| {
-                std::thread::sleep(PATIENCE);
-                say("interrupted in the middle of a long step, so there is no report");
+                patience::wait_until_stuck();
+                say(match is_printing() {
+                    true => "interrupted, and standard output is not being read, so the report is incomplete",
+                    false => "interrupted in the middle of a long step, so there is no report",
+                });
                 end();
             });
         }
