@@ -4,7 +4,9 @@
 use crate::{LEADER_CRASH, Ran, TWO_LEADERS, VOTE_NOT_PERSISTED, file, folder, program, raft, splitbrain};
 use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, Read, Write};
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::time::Duration;
 
 const CHART: &str = "scenarios/charts/keys-moved.json";
 const LEGAL: &str = "tests/histories/etcd/etcd_018.log";
@@ -92,16 +94,68 @@ fn a_full_output_is_an_error_of_every_command() {
     }
 }
 
-/// Sends a signal to a process after a delay, in seconds.
-fn signal(child: &Child, name: &str, after: f64) {
-    let script = format!("sleep {after}; kill -{name} \"$0\"");
-    let killed = Command::new("sh").args(["-c", &script, &child.id().to_string()]).status().unwrap();
+/// Sends signals to a process, one after the other.
+fn signal(child: &Child, names: &[&str]) {
+    let script = r#"for name; do kill -"$name" "$0" || exit; done"#;
+    let killed = Command::new("sh").args(["-c", script, &child.id().to_string()]).args(names).status().unwrap();
     assert!(killed.success(), "the program has ended before it was interrupted");
 }
 
-fn interrupt(child: Child, name: &str) -> Ran {
-    signal(&child, name, 1.0);
+#[expect(clippy::disallowed_methods, reason = "the test waits for another process")]
+fn sleep(milliseconds: u64) {
+    std::thread::sleep(Duration::from_millis(milliseconds));
+}
+
+/// Waits for a condition while a process runs. The limit of ten minutes only guards against a hang.
+fn wait_until(child: &mut Child, condition: impl Fn() -> bool) {
+    for _ in 0..60_000 {
+        if condition() {
+            return;
+        }
+        assert_eq!(child.try_wait().unwrap(), None, "the program has ended before it was interrupted");
+        sleep(10);
+    }
+    child.kill().unwrap();
+    panic!("the program has not reached the state in which the test interrupts it");
+}
+
+/// Waits for a condition on the folder of a process in `/proc`. Other systems than Linux wait for one second instead.
+fn wait_for_process(child: &mut Child, condition: impl Fn(&Path) -> bool) {
+    let process = PathBuf::from(format!("/proc/{}", child.id()));
+    if cfg!(target_os = "linux") { wait_until(child, || condition(&process)) } else { sleep(1000) }
+}
+
+/// Returns the fields of the file `stat` that follow the name of a process.
+fn status(process: &Path) -> Vec<String> {
+    let text = std::fs::read_to_string(process.join("stat")).unwrap();
+    text.rsplit_once(") ").unwrap().1.split(' ').map(str::to_owned).collect()
+}
+
+/// Waits until a command has computed for 300 ms. Most commands print nothing between their start and their report,
+/// but the start takes less than a tenth of that time.
+fn wait_for_work(child: &mut Child) {
+    let hundredths = |field: &String| field.parse::<u64>().unwrap();
+    wait_for_process(child, |process| status(process)[11..13].iter().map(hundredths).sum::<u64>() >= 30);
+}
+
+/// Waits until a command handles signals, and its main thread sleeps.
+fn wait_until_blocked(child: &mut Child) {
+    wait_for_process(child, |process| {
+        let threads = std::fs::read_dir(process.join("task")).unwrap().flatten();
+        let mut names = threads.filter_map(|thread| std::fs::read_to_string(thread.path().join("comm")).ok());
+        names.any(|name| name == "signals\n") && status(process)[0] == "S"
+    });
+}
+
+fn signal_and_wait(child: Child, names: &[&str]) -> Ran {
+    signal(&child, names);
     child.wait_with_output().unwrap().into()
+}
+
+/// Interrupts a command in the middle of its work.
+fn interrupt(mut child: Child, name: &str) -> Ran {
+    wait_for_work(&mut child);
+    signal_and_wait(child, &[name])
 }
 
 #[test]
@@ -149,17 +203,18 @@ fn an_interrupted_search_for_the_cause_draws_no_conclusion() {
 /// command immediately.
 #[test]
 fn the_first_interrupt_reports_and_a_second_ends_at_once() {
-    let child = start(&["sweep", VOTE_NOT_PERSISTED, "--seeds", "0..1000000000", "--jobs", "1"]);
-    signal(&child, "INT", 1.0);
-    signal(&child, "TERM", 0.0);
-    let ran: Ran = child.wait_with_output().unwrap().into();
+    let mut child = start(&["sweep", VOTE_NOT_PERSISTED, "--seeds", "0..1000000000", "--jobs", "1"]);
+    wait_for_work(&mut child);
+    // A stopped process gets both signals when it continues, however long the shell takes to send them.
+    let ran = signal_and_wait(child, &["STOP", "INT", "TERM", "CONT"]);
     assert!(ran.code == 130 && ran.value("verdict") == "undecided", "{}", ran.out);
     // A command that waits for a reader of its pipe does not notice the first signal.
     let root = folder("second-signal");
     let pipe = root.join("pipe");
     assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
-    let child = start(&["new", "echo", "--out", pipe.to_str().unwrap()]);
-    let ran = interrupt(child, "TERM");
+    let mut child = start(&["new", "echo", "--out", pipe.to_str().unwrap()]);
+    wait_until_blocked(&mut child);
+    let ran = signal_and_wait(child, &["TERM"]);
     assert_eq!((ran.code, ran.out.as_str()), (130, ""));
 }
 
@@ -197,17 +252,47 @@ fn what_was_interrupted_is_not_compared() {
     assert!(!ran.out.contains("\ncompared "), "{}", ran.out);
 }
 
+/// Interrupts an endless trace. Its report is much longer than the buffer of a pipe.
+fn interrupted_trace(name: &str) -> Child {
+    let long = file(name, raft(r#""run": { "for": "100000000s", "events": 100000000000 }"#));
+    let mut child = start(&["trace", &long]);
+    wait_for_work(&mut child);
+    signal(&child, &["TERM"]);
+    child
+}
+
 #[test]
 fn an_interrupted_trace_shows_what_happened_so_far() {
-    let long = file("long-trace", raft(r#""run": { "for": "100000000s", "events": 100000000000 }"#));
-    let mut child = program();
-    let mut child = child.args(["trace", &long]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    signal(&child, "TERM", 0.5);
+    let mut child = interrupted_trace("long-trace");
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
     assert!(lines.next().unwrap().contains("time      step  node"));
     let last = lines.last().unwrap();
     assert!(last.starts_with("undecided: interrupted at ") || last.contains("too much to record"), "{last}");
     assert_eq!(child.wait().unwrap().code(), Some(130));
+}
+
+/// A stopped process gets no processor, as on a very busy machine.
+#[test]
+fn time_without_a_processor_does_not_cut_a_report_short() {
+    let mut child = interrupted_trace("stopped-trace");
+    child.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+    signal(&child, &["STOP"]);
+    // This is longer than the time that a command has for its report.
+    sleep(2000);
+    let ran = signal_and_wait(child, &["CONT"]);
+    assert_eq!((ran.code, ran.err.as_str()), (130, ""));
+    let last = ran.out.lines().last().unwrap();
+    assert!(last.starts_with("undecided: interrupted at "), "{last}");
+}
+
+#[test]
+fn an_interrupted_trace_that_is_not_read_ends_with_a_whole_line() {
+    let mut child = interrupted_trace("unread-trace");
+    child.wait().unwrap();
+    let ran: Ran = child.wait_with_output().unwrap().into();
+    let expected = "interrupted, and standard output is not being read, so the report is incomplete\n";
+    assert_eq!((ran.code, ran.err.as_str()), (130, expected));
+    assert!(ran.out.ends_with('\n'), "{:?}", ran.out.lines().last());
 }
 
 #[test]
@@ -229,9 +314,10 @@ fn an_interrupted_check_reports_the_files_that_are_done() {
     for json in [false, true] {
         let more: &[&str] = if json { &["--json"] } else { &[] };
         let child = start(&[&["check", LEGAL, pipe.to_str().unwrap()], more].concat());
+        // This returns when the command opens the pipe, so it has checked the first file.
         let mut writer = File::create(&pipe).unwrap();
         writer.write_all(b"{:process 0").unwrap();
-        let ran = interrupt(child, "INT");
+        let ran = signal_and_wait(child, &["INT"]);
         assert_eq!(ran.code, 130, "{}", ran.err);
         assert!(ran.err.starts_with("interrupted: ") && ran.err.ends_with("pipe is undecided\n"), "{}", ran.err);
         match json {
@@ -250,13 +336,10 @@ fn an_interrupted_chart_says_what_is_kept() {
     assert_eq!((ran.code, ran.out.as_str()), (130, ""));
     assert_eq!(ran.err, "interrupted: charts/keys-moved: 0 of 20 points are measured; nothing is kept\n");
     let args = ["chart", "-q", CHART, "--seeds", "0..12", "--jobs", "1", "--out", out.to_str().unwrap()];
-    let child = start(&args);
+    let mut child = start(&args);
     let partial = out.join(".keys-moved.partial");
-    while !partial.exists() {
-        assert!(Command::new("sleep").arg("0.02").status().unwrap().success());
-    }
-    signal(&child, "INT", 0.0);
-    let ran: Ran = child.wait_with_output().unwrap().into();
+    wait_until(&mut child, || partial.exists());
+    let ran = signal_and_wait(child, &["INT"]);
     if ran.code == 130 {
         let says = " of 20 points are measured and kept in ";
         assert!(ran.err.contains(says) && ran.err.contains("keys-moved.partial; the same command"), "{}", ran.err);
