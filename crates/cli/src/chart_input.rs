@@ -4,17 +4,17 @@ use crate::args::{Changes, ChartArgs, ScenarioArgs};
 use crate::campaign::input;
 use crate::catalog::{CHARTS, Catalog};
 use crate::chart_options::{self, repeat};
-use crate::chart_workload;
-use crate::experiment::{CRASHES, Sketch};
 use crate::open::open;
 use crate::output::{Failure, instead, warn_once};
 use crate::read::{self, Kind};
-use crate::set_aside;
+use crate::{set_aside, vary};
 use serde_json::{Value, json};
 use splitbrain_core::spec::names::nearest;
-use splitbrain_experiment::{Experiment, ExperimentFile, USUAL_SEEDS};
+use splitbrain_experiment::{CRASHES, Experiment, Question, USUAL_SEEDS, short_text};
 use splitbrain_report::run::{program, quoted};
-use splitbrain_scenario::{Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path};
+use splitbrain_scenario::{
+    Problem, Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path, value_of_text,
+};
 use std::path::{Path, PathBuf};
 
 /// An experiment to draw.
@@ -58,7 +58,7 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
             if has_scenarios { of_scenarios(catalog, paths, args)? } else { of_file(catalog, &paths[0], args)? };
         input.stem = args.name.clone().unwrap_or(input.stem);
         warn_of_missing_points(&input.experiment);
-        crate::chart_workload::warn_of_replaced_clients(&input.experiment, args);
+        warn_of_replaced_clients(&input.experiment, args);
         for point in &input.experiment.points {
             set_aside::in_measurement(&input.experiment.origin, point.ready.scenario());
         }
@@ -116,40 +116,37 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         return Err(Failure::Bad(format!("{} {why}", path.display())));
     }
 
-    let is_crash = |change: &String| change.split('=').next().is_some_and(|path| CRASHES.contains(&path));
-    let (crashes, mut set): (Vec<String>, Vec<String>) =
-        crate::chart_options::overrides(args).into_iter().partition(is_crash);
-    set.extend(chart_workload::textbook_clients(catalog, paths, args));
-    let mut scenarios = named_scenarios(catalog, paths, &set)?;
-    chart_workload::choose_operations(catalog, paths, args, &mut scenarios)?;
-    let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
-
-    let with_section =
-        |text: &String| text.split_once('=').map_or(text.clone(), |(path, list)| format!("{}={list}", full_path(path)));
-    let vary: Vec<String> = args.vary.iter().map(with_section).collect();
-    let named: Vec<String> = vary.iter().cloned().chain(set.iter().map(with_section)).collect();
-    let written = |(name, scenario): &(String, Scenario)| {
-        let name = if scenarios.len() == 1 { &scenario.file.protocol } else { name };
-        (name.clone(), without_defaults(scenario.to_json(), &named))
+    let mut set = chart_options::overrides(args);
+    let crash = |change: &str| {
+        let (path, text) = change.split_once('=').filter(|(path, _)| CRASHES.contains(path))?;
+        Some((path.to_owned(), value_of_text(path, text)))
     };
+    let crashes = set.iter().filter_map(|change| crash(change)).collect();
+    set.retain(|change| crash(change).is_none());
+
+    let metrics = args.measure.iter().map(|text| text.parse().map_err(|why| Failure::Bad(format!("--measure: {why}"))));
+    let question = Question {
+        scenarios: named_scenarios(catalog, paths, &set)?,
+        varied: vary::varied(&args.vary)?,
+        metrics: metrics.collect::<Result<_, _>>()?,
+        laws: args.law.clone(),
+        crashes,
+        chart: args.chart(),
+    };
+    let scenarios = &question.scenarios;
+    let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
     let command = repeat(&origins, args);
+
+    let mut file = question.to_file().map_err(Failure::Bad)?;
+    chart_options::apply(args, &mut file);
     let seed_of_run = scenarios[0].1.file.seeds_to_run().first;
     let usual_seeds = if args.timeline { SeedRange::only(seed_of_run) } else { USUAL_SEEDS };
-    let sketch = Sketch {
-        scenarios: scenarios.iter().map(written).collect(),
-        vary: &vary,
-        measure: &args.measure,
-        laws: &args.law,
-        set: &crashes,
-        seeds: in_block(args.chosen_seeds().unwrap_or(usual_seeds), args.block)?,
-        chart: args.chart(),
-        keys: chart_options::keys(args),
-    };
-    let text = sketch.text()?;
+    file.seeds = in_block(args.chosen_seeds().unwrap_or(usual_seeds), args.block)?;
+    let text = short_text(&file);
 
-    // The user never sees this text, so errors name the option instead of a line.
-    let parsed = Strict::<ExperimentFile>::parse(&text, origins[0]);
-    let mut experiment = parsed.and_then(|file| Experiment::of(catalog.entries, file, None)).map_err(|error| {
+    // There is no file, so errors name the option instead of a line.
+    let strict = Strict { origin: origins[0].to_owned(), text: String::new(), file };
+    let mut experiment = Experiment::of(catalog.entries, strict, None).map_err(|error| {
         let problem = &error.problems[0];
         if let Some(option) = chart_options::given_for(args, &problem.key) {
             return Failure::Bad(format!("{option}: {}", problem.message));
@@ -159,7 +156,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
             Some("laws") => format!("--law: {}", problem.message),
             Some("seeds") => format!("--seeds: {}", problem.message),
             _ if args.vary.is_empty() => format!("--set: {}", problem.message),
-            _ => format!("--vary: `{}`: {}{}", args.vary.join("`, `"), problem.message, advice_on_paths(&vary)),
+            _ => format!("--vary: `{}`: {}{}", args.vary.join("`, `"), problem.message, advice_on_paths(args, problem)),
         })
     })?;
 
@@ -175,13 +172,14 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         experiment.id.clone_from(&stem);
     }
     let source = |(path, (_, scenario)): (&PathBuf, &(String, Scenario))| input(path, &scenario.origin, &scenario.text);
-    Ok(Input { experiment, stem, command, text, sources: paths.iter().zip(&scenarios).map(source).collect() })
+    Ok(Input { experiment, stem, command, text, sources: paths.iter().zip(scenarios).map(source).collect() })
 }
 
 /// Says where to find the right path, if one begins with no key of a scenario.
-fn advice_on_paths(vary: &[String]) -> String {
-    let mut keys = vary.iter().filter_map(|text| text.split(['.', '[', '=']).next());
-    let unknown = keys.find(|key| ![ScenarioFile::KEYS, &CRASHES, &["loss"]].concat().contains(key));
+fn advice_on_paths(args: &ChartArgs, problem: &Problem) -> String {
+    let mut keys = args.vary.iter().filter_map(|text| text.split(['.', '[', '=']).next());
+    let is_unknown = |key: &&str| problem.message.contains(&format!("unknown key `{key}`"));
+    let unknown = keys.find(|key| !ScenarioFile::KEYS.contains(key) && is_unknown(key));
     unknown.map_or(String::new(), |key| {
         if let Some(path) = nearest(key, &CRASHES) {
             return format!("; for nodes that crash, vary `{path}`");
@@ -224,26 +222,17 @@ pub(crate) fn named_scenarios(
     Ok(scenarios.iter().map(|scenario| (name(scenario), scenario.clone())).collect())
 }
 
-/// Returns a scenario as JSON without the sections that only have default values, unless the user has named a path in
-/// them.
-fn without_defaults(mut scenario: Value, named: &[String]) -> Value {
-    let least = json!({ "about": "", "protocol": "", "nodes": 0 });
-    let defaults = serde_json::from_value::<ScenarioFile>(least).map(|defaults| json!(defaults)).unwrap_or_default();
-    if let Some(keys) = scenario.as_object_mut() {
-        keys.retain(|key, value| {
-            key == "about" || defaults[key] != *value || named.iter().any(|text| text.starts_with(key))
-        });
+/// Warns if --set changes clients that an open load replaces.
+fn warn_of_replaced_clients(experiment: &Experiment, args: &ChartArgs) {
+    if experiment.points.iter().all(|point| point.ready.scenario().file.workload.rate.is_none()) {
+        return;
     }
-
-    // An experiment that names its clients keeps them, so the default must not look like a choice.
-    let names_clients = named.iter().any(|text| text.starts_with("workload.clients="));
-    if let Some(workload) = scenario.get_mut("workload").and_then(Value::as_object_mut)
-        && !names_clients
-        && workload.get("clients") == defaults["workload"].get("clients")
-    {
-        workload.remove("clients");
+    for change in args.settings.overrides() {
+        let path = full_path(change.split('=').next().unwrap_or_default());
+        if ["workload.clients", "workload.think", "workload.operations"].contains(&path.as_str()) {
+            warn_once(format!("an open load replaces the clients, so `{path}` does not set the load: see --rate"));
+        }
     }
-    scenario
 }
 
 /// Returns the same number of seeds, `block` times that number later.

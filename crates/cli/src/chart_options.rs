@@ -1,7 +1,7 @@
 //! The options of `chart` that stand for keys of an experiment, and the command that repeats them.
 
 use crate::args::ChartArgs;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
 use splitbrain_experiment::{ExperimentFile, text_of_value};
 use splitbrain_report::run::{program, quoted, quoted_path};
@@ -27,13 +27,6 @@ fn limit(text: Option<&str>) -> Option<Value> {
     text.map(|text| text.parse().map_or_else(|_| json!(text), Value::Number))
 }
 
-/// Returns the keys that the options add to a new experiment.
-pub(crate) fn keys(args: &ChartArgs) -> Map<String, Value> {
-    let mut keys: Map<String, Value> = given(args).into_iter().map(|(_, key, value)| (key.to_owned(), value)).collect();
-    keys.extend(deadline(args).map(|deadline| ("deadline".to_owned(), json!(deadline))));
-    keys
-}
-
 fn deadline(args: &ChartArgs) -> Option<Nanos> {
     args.load.take_deadline(&mut args.settings.overrides())
 }
@@ -45,7 +38,7 @@ pub(crate) fn overrides(args: &ChartArgs) -> Vec<String> {
     overrides
 }
 
-/// Replaces the same keys in an experiment that comes from a file.
+/// Sets these keys in an experiment.
 pub(crate) fn apply(args: &ChartArgs, file: &mut ExperimentFile) {
     file.rate = args.load.rate.or(file.rate);
     file.deadline = deadline(args).or(file.deadline);

@@ -19,8 +19,6 @@ mod chart;
 mod chart_input;
 #[cfg(feature = "charts")]
 mod chart_options;
-#[cfg(feature = "charts")]
-mod chart_workload;
 mod check;
 mod claim_file;
 #[cfg(feature = "charts")]
@@ -31,7 +29,6 @@ mod described;
 mod dispatch;
 mod doing;
 mod executables;
-mod experiment;
 mod explain;
 mod explore;
 mod export;

@@ -3,7 +3,6 @@
 use crate::advice::advice;
 use crate::args::NewArgs;
 use crate::catalog::{Catalog, SERVERS};
-use crate::experiment::Sketch;
 use crate::output::{Failure, print, print_data};
 use crate::read::{self, Kind};
 use crate::write::write_new;
@@ -11,6 +10,7 @@ use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
+use splitbrain_experiment::{ChartKind, Metric, Question};
 use splitbrain_registry::{Entry, scenario_schema};
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::{Scenario, apply_override};
@@ -33,30 +33,24 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
     if !args.experiment {
         return write(entries, &changed(catalog, scenario(entry), args)?, args.out.as_deref());
     }
-    let scenario = serde_json::from_str(&changed(catalog, text(entry, ""), args)?)
-        .map_err(|error| Failure::Internal(error.to_string()))?;
-    let text = Sketch {
-        scenarios: vec![(entry.name.to_owned(), scenario)],
-        vary: &["loss=0:0.5:0.1".to_owned()],
-        laws: &[],
-        measure: &["latency-p90".to_owned()],
-        set: &[],
-        chart: None,
-        seeds: splitbrain_experiment::USUAL_SEEDS,
-        keys: serde_json::Map::new(),
-    }
-    .text()?;
+    let question = Question {
+        scenarios: vec![(
+            name.to_owned(),
+            Scenario::parse_so_far(&changed(catalog, text(entry, ""), args)?, name, &[])?,
+        )],
+        varied: crate::vary::varied(&["loss=0:0.5:0.1".to_owned()])?,
+        metrics: vec![Metric::Latency { percentile: 90 }],
+        chart: Some(ChartKind::Line),
+        ..Question::default()
+    };
 
     // These keys have defaults, but they show what one can set.
-    let mut file: Value = serde_json::from_str(&text).map_err(|error| Failure::Internal(error.to_string()))?;
-    file["question"] = json!("How does the loss between nodes affect the latency?");
-    file["about"] = json!("A lost message must be sent again.");
-    file["source"] = json!(format!("{} new {name} --experiment", program()));
-    file["series"] = json!([{ "name": name }]);
-    file["x"]["name"] = json!("loss between nodes");
-    file["metric"] = json!({ "latency": { "percentile": 90 } });
-    file["chart"] = json!("line");
-    write_as(Kind::Experiment, &format!("{file:#}\n"), args.out.as_deref())
+    let mut file = question.to_file().map_err(Failure::Internal)?;
+    "How does the loss between nodes affect the latency?".clone_into(&mut file.question);
+    "A lost message must be sent again.".clone_into(&mut file.about);
+    file.source = format!("{} new {name} --experiment", program());
+    file.x.iter_mut().for_each(|axis| "loss between nodes".clone_into(&mut axis.name));
+    write_as(Kind::Experiment, &format!("{:#}\n", json!(file)), args.out.as_deref())
 }
 
 /// Copies a scenario, an experiment or a claim.

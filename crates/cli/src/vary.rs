@@ -1,7 +1,8 @@
 //! `--vary` of `sweep` and `chart`: several values of a setting.
 
 use crate::output::Failure;
-use splitbrain_experiment::{POINTS_MAX, listed_values};
+use splitbrain_experiment::{POINTS_MAX, Varied, listed_values};
+use splitbrain_scenario::{full_path, value_of_text};
 
 /// Returns the overrides of all combinations of values. Each element of `vary` has the form `path=value,value,…`.
 pub(crate) fn combinations(vary: &[String]) -> Result<Vec<Vec<String>>, Failure> {
@@ -17,11 +18,22 @@ pub(crate) fn combinations(vary: &[String]) -> Result<Vec<Vec<String>>, Failure>
     Ok(all)
 }
 
+/// Returns the paths in their usual form, with their values.
+pub(crate) fn varied(vary: &[String]) -> Result<Vec<Varied>, Failure> {
+    let varied = |(path, texts): (&str, Vec<String>)| {
+        let path = full_path(path);
+        Varied { values: texts.iter().map(|text| value_of_text(&path, text)).collect(), path }
+    };
+    Ok(axes(vary)?.into_iter().map(varied).collect())
+}
+
 /// Returns the paths with their values. Rejects a grid that is too large before anything is built from it.
-pub(crate) fn axes(vary: &[String]) -> Result<Vec<(&str, Vec<String>)>, Failure> {
+fn axes(vary: &[String]) -> Result<Vec<(&str, Vec<String>)>, Failure> {
     let axes = vary.iter().map(|text| axis(text)).collect::<Result<Vec<_>, _>>()?;
-    if let Some((_, (path, _))) =
-        axes.iter().enumerate().find(|(place, (path, _))| axes[..*place].iter().any(|(other, _)| other == path))
+    if let Some((_, (path, _))) = axes
+        .iter()
+        .enumerate()
+        .find(|(place, (path, _))| axes[..*place].iter().any(|(other, _)| full_path(other) == full_path(path)))
     {
         return Err(Failure::Bad(format!("--vary: `{path}` is varied twice: list all its values in one --vary")));
     }

@@ -172,21 +172,24 @@ impl LinkChange {
 
     /// Names the changes for the story, with the amounts that are one number or a range.
     pub(crate) fn changes_in_words(&self) -> String {
-        let percent = |chance: Chance| {
-            let ppm = (chance.parts() * 1_000_000 + (1 << 31)) >> 32;
-            let digits = format!("{}.{:04}", ppm / 10_000, ppm % 10_000);
-            format!("{} %", digits.trim_end_matches('0').trim_end_matches('.'))
-        };
         let amount = |key: &str| match (key, &self.latency) {
             ("latency", Some(Latency::Constant(time))) => Some(time.to_string()),
             ("latency", Some(Latency::Uniform(span))) => Some(format!("{} to {}", span.min, span.max)),
             ("loss", _) => self.loss.map(percent),
+            ("straggle", _) => self.straggle.map(|late| format!("of {} by {}", percent(late.chance), late.length.max)),
             _ => None,
         };
 
         let told = |key: &str| amount(key).map_or(key.to_owned(), |amount| format!("{key} {amount}"));
         Vec::from_iter(self.changes().into_iter().map(told)).join(", ")
     }
+}
+
+/// Returns a share in per cent, with up to four decimals.
+pub(crate) fn percent(chance: Chance) -> String {
+    let ppm = (chance.parts() * 1_000_000 + (1 << 31)) >> 32;
+    let digits = format!("{}.{:04}", ppm / 10_000, ppm % 10_000);
+    format!("{} %", digits.trim_end_matches('0').trim_end_matches('.'))
 }
 
 /// The disk of every node.
@@ -218,9 +221,14 @@ pub struct WorkloadConfig {
     /// The maximum number of operations that all clients together start before the faults end. The default of
     /// 1,000,000 only limits the memory, so clients work until the faults end.
     pub operations: u64,
+    /// Whether each client performs only one operation: c1 at n1, c2 at n2, and so on. A fault that finds the clients
+    /// idle makes them work until it has had an effect. An open load or a script replaces this.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub once: bool,
     /// The number of keys in use at a time.
     pub keys: u32,
-    /// The relative weight of each operation. Default: the same weight for every operation of the family.
+    /// The relative weight of each operation. `{}` is the demanding workload, with the same weight for every
+    /// operation. Default: the protocol's plain workload, if it has one and the scenario is no test.
     pub mix: BTreeMap<String, u32>,
     /// The time that a client waits for a reply before it asks another node, with the same request ID.
     pub timeout: Nanos,
@@ -293,6 +301,7 @@ impl Default for WorkloadConfig {
         WorkloadConfig {
             clients: 4,
             operations: 1_000_000,
+            once: false,
             keys: 8,
             mix: BTreeMap::new(),
             timeout: Nanos::from_millis(500),

@@ -44,6 +44,8 @@ pub struct Blueprint {
     pub counts_losses: bool,
     /// The surroundings that the nodes expect.
     pub harness: Harness,
+    /// The members at the start, for the faults that change or choose them.
+    pub first_members: FirstMembers,
     /// The operations that replace the workload.
     pub script: Option<Vec<TimedOp>>,
     /// The operations of the faults `request`, by their index.
@@ -56,6 +58,18 @@ pub struct Blueprint {
     pub surroundings: Surroundings,
 }
 
+/// The members of a cluster at the start.
+#[derive(Clone, Debug, Default)]
+pub struct FirstMembers {
+    /// Empty if the protocol does not list them.
+    pub members: Vec<NodeId>,
+    /// The nodes that nothing but a fault can make members.
+    pub outside: Vec<NodeId>,
+}
+
+/// Returns a configuration with a change in JSON, or the reason why a cluster of that size cannot have it.
+pub type Derive = fn(&dyn Any, &str, u32) -> Result<Box<dyn Any>, String>;
+
 /// Says which node has which configuration. Configurations are numbered from 0.
 #[derive(Debug, Default)]
 pub struct Variants {
@@ -65,6 +79,8 @@ pub struct Variants {
     pub changes: Vec<String>,
     /// For each configuration, the one that follows from each change.
     pub after: Vec<Vec<usize>>,
+    /// Makes the changes that depend on the run, such as the leave of a leader. Has the number of nodes with it.
+    pub derive: Option<(Derive, u32)>,
     /// What the oracle learns about the configuration.
     pub described: Option<serde_json::Value>,
 }
@@ -78,11 +94,15 @@ pub struct TimedOp {
     pub op: AnyOp,
 }
 
-/// The operation of a fault `request`.
+/// The operation of a fault `request`, `join` or `leave`.
 #[derive(Clone, Debug)]
 pub enum GuestOp {
-    Drawn { kind: usize },
+    Drawn {
+        kind: usize,
+    },
     Written(AnyOp),
+    /// The operation for each node that the fault can hit.
+    OfTarget(SortedMap<NodeId, AnyOp>),
 }
 
 /// The settings of a run that determine how its nodes are created.
@@ -99,7 +119,13 @@ pub(crate) struct Layout {
 
 impl Blueprint {
     pub fn of<N: Node<Family: FamilySpec>>(config: N::Config) -> Self {
-        Self::of_settings::<N>(Settings { configs: vec![config], variants: None, salt: 0, count_bugs: |_| 0 })
+        Self::of_settings::<N>(Settings {
+            configs: vec![config],
+            variants: None,
+            derived: Vec::new(),
+            salt: 0,
+            count_bugs: |_| 0,
+        })
     }
 
     /// Prepares a protocol whose nodes have these configurations. Without `variants`, all have the first one.
@@ -108,7 +134,7 @@ impl Blueprint {
         variants: Option<Arc<Variants>>,
     ) -> Self {
         let count_bugs = |config: &N::Config| N::bugs(config).iter().map(|bug| bug.acted).sum();
-        Self::of_settings::<N>(Settings { configs, variants, salt: 0, count_bugs })
+        Self::of_settings::<N>(Settings { configs, variants, derived: Vec::new(), salt: 0, count_bugs })
     }
 
     fn of_settings<N: Node<Family: FamilySpec>>(settings: Settings<N>) -> Self {
@@ -124,6 +150,7 @@ impl Blueprint {
             damages_named_disks: false,
             counts_losses: false,
             harness: Harness::default(),
+            first_members: FirstMembers::default(),
             script: None,
             guest_ops: SortedMap::new(),
             tells_story: false,

@@ -29,18 +29,28 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }
     sentences.extend(unseen_violations(experiment, measured));
-    let slow = healthy::slow_series(experiment, measured);
-    sentences.extend(if slow.is_empty() { flat_availability(experiment) } else { slow });
-    sentences.extend(idle_series(experiment));
-    // A chart with controls has an author, who has chosen these settings.
-    if experiment.file.controls.is_empty() {
-        for points in experiment.by_series() {
-            let name = &experiment.file.series[points[0].series].name;
-            sentences.extend(local_answers(experiment, points).map(|note| format!("{name}: {note}")));
-            sentences.extend(empty_reads(experiment, points).map(|note| format!("{name}: {note}")));
-            sentences.extend(short_timeout(experiment, points));
-            sentences.extend(early_recovery(experiment, points).map(|note| format!("{name}: {note}")));
+    for (plot, measured) in experiment.plots().zip(measured.plots()) {
+        for sentence in caveats_of_load(plot, measured, experiment.file.controls.is_empty()) {
+            if !sentences.contains(&sentence) {
+                sentences.push(sentence);
+            }
         }
+    }
+    sentences
+}
+
+/// Returns the sentences about the scenarios of one plot. A chart with controls has an author, who has chosen them.
+fn caveats_of_load(plot: &Experiment, measured: &Measured, lacks_controls: bool) -> Vec<String> {
+    let slow = healthy::slow_series(plot, measured);
+    let mut sentences = if slow.is_empty() { flat_availability(plot) } else { slow };
+    sentences.extend(idle_series(plot, lacks_controls));
+
+    for points in plot.by_series().filter(|_| lacks_controls) {
+        let name = &plot.file.series[points[0].series].name;
+        sentences.extend(local_answers(plot, points).map(|note| format!("{name}: {note}")));
+        sentences.extend(empty_reads(plot, points).map(|note| format!("{name}: {note}")));
+        sentences.extend(short_timeout(plot, points));
+        sentences.extend(early_recovery(plot, points).map(|note| format!("{name}: {note}")));
     }
     sentences
 }
@@ -94,18 +104,19 @@ fn idle_axis(plot: &Experiment, measured: &Measured) -> Option<String> {
     is_idle.then(|| format!("no run depends on the {}, so these values have another cause", axis.name))
 }
 
-/// Names the point at which most runs look safe in a plot of lost writes, although they violate a check.
+/// Names the point at which most runs look safe, although they violate a check.
 fn unseen_violations(experiment: &Experiment, measured: &Measured) -> Option<String> {
-    if experiment.plots().any(|plot| plot.file.metric.counts_violations()) {
-        return None;
-    }
     let points = measured.plots().flat_map(|plot| experiment.points.iter().zip(&plot.violated));
     let (point, violated) = points.max_by_key(|(_, violated)| violated.len())?;
     let (check, place, all) = (violated.first()?, experiment.place_of(point), experiment.file.seeds.count());
     let count = violated.len();
-    Some(format!(
-        "{place}: {count} of {all} runs lose no write but violate a check, such as `{check}`: measure `violations`"
-    ))
+    Some(if experiment.plots().any(|plot| plot.file.metric.counts_violations()) {
+        format!("{place}: under the load of another plot, {count} of {all} runs violate a check, such as `{check}`")
+    } else {
+        format!(
+            "{place}: {count} of {all} runs lose no write but violate a check, such as `{check}`: measure `violations`"
+        )
+    })
 }
 
 /// Names the first point at which the runs form two groups, unless the user has chosen how to combine them.
@@ -134,13 +145,12 @@ fn second_peak(plot: &Experiment, measured: &Measured) -> Option<String> {
 
 /// Names the series whose clients have finished before the measurement begins, or before the faults end. Such a series
 /// misses what happens later. One run at its last point shows this.
-fn idle_series(experiment: &Experiment) -> Vec<String> {
+fn idle_series(experiment: &Experiment, lacks_controls: bool) -> Vec<String> {
     let (mut idle, mut early) = (Vec::new(), Vec::new());
     for (series, each) in experiment.file.series.iter().enumerate() {
         let Some(point) = experiment.points.iter().rfind(|point| point.series == series) else { continue };
-        let (scenario, metrics) = (&point.ready.scenario().file, experiment.plots().map(|plot| &plot.file.metric));
-        let needs_demand =
-            metrics.into_iter().any(|metric| metric.has_window() || matches!(metric, Metric::SuccessRate { .. }));
+        let (scenario, metric) = (&point.ready.scenario().file, &experiment.file.metric);
+        let needs_demand = metric.has_window() || matches!(metric, Metric::SuccessRate { .. });
         if !needs_demand || scenario.workload.operations >= WorkloadConfig::default().operations {
             continue;
         }
@@ -150,7 +160,7 @@ fn idle_series(experiment: &Experiment) -> Vec<String> {
         let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
         if service.end <= begins {
             idle.push(each.name.as_str());
-        } else if experiment.file.controls.is_empty()
+        } else if lacks_controls
             && begins > Nanos::ZERO
             && finished.summary.ran_out(&story, scenario.run.length).is_some()
         {
@@ -170,7 +180,7 @@ fn idle_series(experiment: &Experiment) -> Vec<String> {
 
 /// Says if one node answers some requests alone. They make a protocol look cheap, and hide blocked writes.
 fn local_answers(experiment: &Experiment, points: &[Point]) -> Option<String> {
-    experiment.plots().find(|plot| plot.file.metric.is_cost() || plot.file.metric.has_deadline())?;
+    Some(&experiment.file.metric).filter(|metric| metric.is_cost() || metric.has_deadline())?;
     let point = points.last().filter(|_| experiment.file.operation.is_none())?;
     let workload = &point.ready.scenario().file.workload;
     if workload.rate.is_some() && workload.mix.is_empty() {
@@ -185,7 +195,7 @@ fn local_answers(experiment: &Experiment, points: &[Point]) -> Option<String> {
 
 /// Says if most reads find nothing. They need no node that has data, so they make a cluster look fast and available.
 fn empty_reads(experiment: &Experiment, points: &[Point]) -> Option<String> {
-    experiment.plots().find(|plot| plot.file.metric.is_cost() || plot.file.metric.has_deadline())?;
+    Some(&experiment.file.metric).filter(|metric| metric.is_cost() || metric.has_deadline())?;
     let point = points.first().filter(|point| !point.ready.is_external())?;
     let workload = &point.ready.scenario().file.workload;
     if workload.rate.is_some() && workload.mix.is_empty() {
@@ -206,7 +216,7 @@ fn empty_reads(experiment: &Experiment, points: &[Point]) -> Option<String> {
 
 /// Says if the cluster has recovered from its faults before `recovery` begins to count.
 fn early_recovery(experiment: &Experiment, points: &[Point]) -> Option<String> {
-    experiment.plots().find(|plot| matches!(plot.file.metric, Metric::Recovery {}))?;
+    Some(&experiment.file.metric).filter(|metric| matches!(metric, Metric::Recovery {}))?;
 
     let end_of = |fault: &Fault| match fault.timing {
         Timing { at: Some(at), every: None, whenever: None, length: Some(Length::For(length)), .. } => {
@@ -236,9 +246,8 @@ fn short_timeout(experiment: &Experiment, points: &[Point]) -> Option<String> {
 
 /// Says why the availability is the same everywhere, if the scenarios leave no other result.
 fn flat_availability(experiment: &Experiment) -> Vec<String> {
-    let is_availability = |plot: &Experiment| matches!(plot.file.metric, Metric::Availability { .. });
-    if !experiment.plots().any(is_availability) || !experiment.points.iter().all(|point| point.ready.takes_open_load())
-    {
+    let is_availability = matches!(experiment.file.metric, Metric::Availability { .. });
+    if !is_availability || !experiment.points.iter().all(|point| point.ready.takes_open_load()) {
         return Vec::new();
     }
 

@@ -2,7 +2,7 @@
 
 use crate::file::{DrawnNodes, ExperimentFile};
 use crate::interval::at_most;
-use crate::vary::{add_faults, chance, crash_independently};
+use crate::vary::{add_faults, chance, crash_independently, nodes_in};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, NodeId, Purpose, SortedSet, Stream};
 use splitbrain_scenario::{SeedRange, apply_value};
@@ -31,7 +31,7 @@ pub(crate) fn for_seed(text: &str, file: &ExperimentFile, series: usize, seed: u
     }
 
     let mut scenario: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    let nodes = scenario["nodes"].as_u64().unwrap_or(0) as u32;
+    let nodes = nodes_in(&scenario).unwrap_or(0) as u32;
     if let Some(draw) = draw {
         set_drawn(&mut scenario, draw, nodes, seed)?;
     }

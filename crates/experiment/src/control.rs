@@ -36,7 +36,7 @@ pub(super) fn problems(experiment: &Experiment) -> Vec<Problem> {
         let why = if control.set.is_empty() {
             Some("found no change, expected at least one path with its value".to_owned())
         } else {
-            points.find_map(|point| experiment.changed(point, &control.set).err())
+            points.find_map(|point| experiment.changed_points(point, &control.set).err())
         };
         found.extend(why.map(|why| Problem::at(format!("controls[{place}].set"), why)));
     }
@@ -54,12 +54,12 @@ pub fn controls(
     interrupted: &AtomicBool,
 ) -> Result<Vec<ControlFinding>, Unmeasured> {
     let pool = workers(jobs)?;
-    controls_with(experiment, measured, &mut |point, _| pool.install(|| at_point(experiment, point, interrupted)))
+    controls_with(experiment, measured, &mut |points, _| pool.install(|| at_point(experiment, points, interrupted)))
 }
 
 /// Returns the samples of a point that a control has changed; `None` after an interrupt. Also learns whether the point
 /// is the next one of [`first_points`].
-pub(crate) type Sampler<'s> = dyn FnMut(&Point, bool) -> Result<Option<Samples>, Unmeasured> + 's;
+pub(crate) type Sampler<'s> = dyn FnMut(&[&Point], bool) -> Result<Option<Samples>, Unmeasured> + 's;
 
 /// Returns the points that the controls need in any case: the last one of each of their series.
 pub(crate) fn first_points<'e>(experiment: &'e Experiment) -> Vec<(&'e Control, &'e Point<'e>)> {
@@ -112,8 +112,8 @@ fn first_change(
     let count = experiment.points.len();
     let points = experiment.points.iter().enumerate().rev().filter(|(_, point)| point.series == series);
     for (tried, (place, point)) in points.enumerate() {
-        let changed = experiment.changed(point, &control.set).map_err(Unmeasured::Failed)?;
-        let found = sampler(&changed, tried == 0).map_err(|error| match error.of_run() {
+        let changed = experiment.changed_points(point, &control.set).map_err(Unmeasured::Failed)?;
+        let found = sampler(&Vec::from_iter(&changed), tried == 0).map_err(|error| match error.of_run() {
             Some((verdict, why)) => Unmeasured::stopped_by(verdict, format!("control `{}`, {why}", control.name)),
             None => error,
         });

@@ -27,6 +27,12 @@ pub(crate) fn chart() -> ChartKind {
     ChartKind::Line
 }
 
+/// Returns the experiment that has only a scenario.
+pub(crate) fn file(scenario: Map<String, Value>) -> ExperimentFile {
+    let empty = serde_json::from_value(serde_json::json!({ "scenario": {} }));
+    ExperimentFile { scenario, ..empty.expect("every other key has a default") }
+}
+
 /// Fills in the defaults that depend on other keys. The title follows later, because it needs the family's metrics.
 pub(crate) fn fill_in(file: &mut ExperimentFile) {
     file.chart = file.named_chart.unwrap_or_else(|| suitable_chart(file));

@@ -94,6 +94,9 @@ pub struct ExperimentFile {
     /// A second plot below the first one, with the same series and the same x axis.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub below: Option<Plot>,
+    /// Whether this is a further plot of an experiment that has a control, or tests a law.
+    #[serde(skip)]
+    pub is_below_theory: bool,
 }
 
 pub(crate) fn is_zero(time: &Nanos) -> bool {

@@ -65,8 +65,8 @@ pub(crate) fn slow_series(experiment: &Experiment, measured: &Measured) -> Vec<S
 /// Returns whether the samples of a point allow that a request has missed its deadline.
 fn may_miss(experiment: &Experiment, measured: &Measured, point: usize) -> bool {
     let deadline = experiment.points[point].ready.scenario().file.workload.deadline;
-    let plots = experiment.plots().zip(measured.plots()).filter(|(plot, _)| plot.file.metric.is_about_waiting());
-    plots.flat_map(|(_, measured)| &measured.samples[point]).any(|sample| match *sample {
+    let mut samples = measured.samples[point].iter().filter(|_| experiment.file.metric.is_about_waiting());
+    samples.any(|sample| match *sample {
         Sample::Share(part, whole) => part < whole,
         Sample::Amount(time) => time > deadline.0,
         Sample::AtLeast(_) => true,
@@ -88,6 +88,7 @@ fn without_faults(point: &Point) -> Map<String, Value> {
 
     let changes = [
         ("network", json!(network)),
+        ("loss", json!(0)),
         ("faults", json!([])),
         ("failures", json!({})),
         ("plan", Value::Null),

@@ -1,19 +1,19 @@
 //! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
 
+use crate::check::{all_laws, check};
 use crate::chosen::{CRASHED, DOWN, for_point, for_seed};
-use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series, Statistic};
-use crate::law::Expectation;
+use crate::file::{Axis, ChartKind, ExperimentFile, Plot, Series};
 use crate::metric::Metric;
-use crate::short::set_value;
 use crate::short::text_of_value;
 use crate::target::Target;
-use crate::vary::{Place, chance, check_crashes, places};
-use crate::{control, defaults, measurable, open_load, testable, wording};
+use crate::vary::{Place, chance, check_crashes, nodes_in, places};
+use crate::{control, defaults, measurable, needs, testable, wording};
 use serde_json::{Map, Value};
 use splitbrain_core::spec::measure::MeasureInfo;
-use splitbrain_core::spec::names::unknown;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, id_of};
+use splitbrain_scenario::{
+    Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, id_of, set_value, with_usual_keys,
+};
 use std::path::Path;
 
 /// An experiment that is ready to run.
@@ -34,6 +34,8 @@ pub struct Experiment<'r> {
     pub below: Option<Box<Self>>,
     /// The protocols, for variants of the points.
     pub entries: Vec<Entry>,
+    /// What this plot adds to the scenarios for its metric, besides its load.
+    pub additions: Vec<String>,
 }
 
 /// A point of the chart: a scenario that is run from every seed.
@@ -51,6 +53,12 @@ pub struct Point<'r> {
 }
 
 impl Point<'_> {
+    /// Returns the number of nodes as it is written.
+    pub(crate) fn nodes(&self) -> u32 {
+        let written = serde_json::from_str(&self.text).ok().and_then(|scenario| nodes_in(&scenario));
+        written.map_or(self.ready.scenario().file.nodes, |nodes| nodes as u32)
+    }
+
     /// Returns how many of the last faults of the scenario stand for crashes that the seed chooses.
     pub fn random_crashes(&self) -> usize {
         let scenario: Value = serde_json::from_str(&self.text).unwrap_or_default();
@@ -151,8 +159,9 @@ impl<'r> Experiment<'r> {
             ys: shown(ys),
             points,
             entries: entries.to_vec(),
+            additions: Vec::new(),
         };
-        experiment.points = open_load::apply(&experiment).map_err(|problem| strict.error(vec![problem]))?;
+        needs::apply(&mut experiment).map_err(|problem| strict.error(vec![problem]))?;
         if experiment.file.question.is_empty() {
             experiment.file.question = wording::title(&experiment);
         }
@@ -163,6 +172,24 @@ impl<'r> Experiment<'r> {
     /// Returns the experiments of all plots, from top to bottom.
     pub fn plots(&self) -> impl Iterator<Item = &Self> {
         std::iter::successors(Some(self), |plot| plot.below.as_deref())
+    }
+
+    /// Returns the scenario that each plot runs at the position of a point.
+    pub fn points_at<'e>(&'e self, point: &'e Point<'r>) -> Vec<&'e Point<'r>> {
+        let position = |point: &Point| (point.series, point.x, point.y);
+        let own = |plot: &'e Self| {
+            plot.points.binary_search_by_key(&position(point), position).map(|place| &plot.points[place])
+        };
+        [point].into_iter().chain(self.plots().skip(1).map(|plot| own(plot).unwrap_or(point))).collect()
+    }
+
+    /// Does the same with further changes.
+    pub(crate) fn changed_points(
+        &self,
+        point: &Point<'r>,
+        set: &Map<String, Value>,
+    ) -> Result<Vec<Point<'static>>, String> {
+        self.points_at(point).into_iter().map(|own| self.changed(own, set)).collect()
     }
 
     /// Returns the points of each series that has any.
@@ -180,7 +207,7 @@ impl<'r> Experiment<'r> {
     pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point<'static>, String> {
         let mut scenario: Value = serde_json::from_str(&point.text).map_err(|error| error.to_string())?;
         for (path, value) in set {
-            set_value(&mut scenario, path, value)?;
+            set_value(&mut scenario, path, value.clone())?;
         }
         check_crashes(&scenario).map_err(|problem| problem.message)?;
 
@@ -233,7 +260,7 @@ impl<'r> Experiment<'r> {
 
     /// Returns the number of nodes in the scenario of a point.
     pub fn nodes(&self, point: &Point) -> u32 {
-        point.ready.scenario().file.nodes
+        point.nodes()
     }
 }
 
@@ -248,7 +275,8 @@ fn below(
     }
     let mut file = ExperimentFile { metric, measured, laws, below: below.map(|plot| *plot), ..strict.file.clone() };
     // The controls and the laws above belong to the same experiment.
-    file.statistic = statistic.or(file.statistic).or(strict.file.tests_theory().then_some(Statistic::Median));
+    file.is_below_theory = strict.file.tests_theory();
+    file.statistic = statistic.or(file.statistic);
     file.controls.clear();
     (file.at_most, file.at_least) = (None, None);
     let kept: Vec<String> = all_laws(&file).map(|line| line.name.clone()).collect();
@@ -257,12 +285,6 @@ fn below(
     Experiment::of(entries, Strict { file, ..strict.clone() }, None)
         .map(|experiment| Some(Box::new(experiment)))
         .map_err(|error| strict.error(error.problems.into_iter().map(moved).collect()))
-}
-
-/// Returns the laws of all plots.
-fn all_laws(file: &ExperimentFile) -> impl Iterator<Item = &LawLine> {
-    let plots = std::iter::successors(file.below.as_ref(), |plot| plot.below.as_deref());
-    file.laws.iter().chain(plots.flat_map(|plot| &plot.laws))
 }
 
 /// Creates the points of an experiment.
@@ -316,9 +338,9 @@ fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> R
     if series.from.is_some_and(|from| places[0].at < from) {
         return Ok(None);
     }
-    let mut scenario = Value::Object(file.scenario.clone());
+    let mut scenario = with_usual_keys(Value::Object(file.scenario.clone()));
     for (path, value) in &series.set {
-        set_value(&mut scenario, path, value).map_err(|why| Problem::at("", why))?;
+        set_value(&mut scenario, path, value.clone()).map_err(|why| Problem::at("", why))?;
         if let Some(keys) = scenario.as_object_mut().filter(|_| value.is_null()) {
             keys.remove(path);
         }
@@ -328,7 +350,7 @@ fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> R
             return Ok(None);
         }
     }
-    open_load::allow_deadline(file, &mut scenario).map_err(|why| Problem::at("", why))?;
+    needs::allow_deadline(file, &mut scenario).map_err(|why| Problem::at("", why))?;
     Ok(check_crashes(&scenario)?.then(|| scenario.to_string()))
 }
 
@@ -345,57 +367,5 @@ fn at_points(error: &ScenarioError, series: usize, where_it_is: &str) -> Vec<Pro
     problems.iter_mut().filter(|problem| problem.key.starts_with("series")).for_each(|problem| {
         problem.key = "scenario".to_owned();
     });
-    problems
-}
-
-/// Finds errors that the types cannot prevent.
-fn check(file: &ExperimentFile) -> Vec<Problem> {
-    let mut problems = Vec::new();
-    let mut wrong = |key: String, why: String| problems.push(Problem::at(key, why));
-    if file.series.is_empty() {
-        wrong("series".to_owned(), "found none, expected at least one".to_owned());
-    }
-    let distribution = matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram | ChartKind::Timeline);
-    match (&file.x, distribution) {
-        (Some(_), true) => wrong("x".to_owned(), "a chart of a distribution, or of one run, has no x axis".to_owned()),
-        (None, false) => wrong(String::new(), "missing key `x`: lines, steps and heat maps need it".to_owned()),
-        (Some(_), false) | (None, true) => {}
-    }
-    let climbs = file.metric.finds_maximum();
-    match (&file.y, file.chart == ChartKind::Heat || climbs) {
-        (Some(_), false) => wrong("y".to_owned(), "only heat maps and `tolerated` have a second axis".to_owned()),
-        (None, true) => wrong(String::new(), "missing key `y`: heat maps and `tolerated` need it".to_owned()),
-        (Some(_), true) | (None, false) => {}
-    }
-    if file.chart == ChartKind::Timeline && file.series.len() > 1 {
-        wrong("series".to_owned(), "a timeline shows one run: expected one series".to_owned());
-    }
-    for (place, series) in file.series.iter().enumerate() {
-        if file.series[..place].iter().any(|other| other.name == series.name) {
-            wrong(format!("series[{place}].name"), format!("`{}` is listed twice", series.name));
-        }
-    }
-    let names: Vec<&str> = file.series.iter().map(|series| series.name.as_str()).collect();
-    let of_laws = file.laws.iter().enumerate().flat_map(|(place, law)| {
-        let named = law.series.iter().enumerate();
-        named.map(move |(which, name)| (format!("laws[{place}].series[{which}]"), name.as_str()))
-    });
-    let of_points = [("x", &file.x), ("y", &file.y)].into_iter().flat_map(|(axis, found)| {
-        let points = found.iter().flat_map(|axis| axis.points.iter().enumerate());
-        points.flat_map(move |(place, point)| {
-            point.only.keys().map(move |name| (format!("{axis}.points[{place}].only"), name.as_str()))
-        })
-    });
-    let of_controls = file.controls.iter().enumerate().flat_map(|(place, control)| {
-        control.series.iter().map(move |name| (format!("controls[{place}].series"), name.as_str()))
-    });
-    let tolerant = all_laws(file).filter(|line| matches!(line.holds, Expectation::Within(_)));
-    let tolerant: Vec<&str> = tolerant.map(|line| line.name.as_str()).collect();
-    for name in file.tolerances.keys().filter(|name| !tolerant.contains(&name.as_str())) {
-        wrong("tolerances".to_owned(), unknown("law with `within`", name, &tolerant));
-    }
-    for (key, name) in of_laws.chain(of_points).chain(of_controls).filter(|(_, name)| !names.contains(name)) {
-        wrong(key, unknown("series", name, &names));
-    }
     problems
 }

@@ -29,7 +29,7 @@ pub struct Measured {
     pub samples: Vec<Vec<Sample>>,
     /// For each point, the latencies of each seed. They are kept only if the plot [pools](ExperimentFile::pools) them.
     pub latencies: Vec<Vec<Latencies>>,
-    /// For each point of a plot of losses, the check of each run that has violated one without losing a write.
+    /// For each point, the check of each run whose violation no plot shows.
     pub violated: Vec<Vec<String>>,
     /// The measurements of the second plot.
     pub below: Option<Box<Measured>>,
@@ -70,8 +70,10 @@ pub(crate) enum Reading {
     Pooled {
         sample: Sample,
         latencies: Latencies,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        violated: Option<String>,
     },
-    /// No write is lost, but this check is violated.
+    /// This check is violated, and no plot of the run shows that.
     Unsafe {
         sample: Sample,
         violated: String,
@@ -115,12 +117,14 @@ pub fn measure(
     let mut points = Vec::new();
     for (done, point) in experiment.points.iter().enumerate() {
         progress(each * done as u64, all);
-        points.push(match experiment.plots().map(|plot| kept.readings(plot, point)).collect::<Option<Vec<_>>>() {
+        let own = experiment.points_at(point);
+        let plots = || experiment.plots().zip(&own);
+        points.push(match plots().map(|(plot, point)| kept.readings(plot, point)).collect::<Option<Vec<_>>>() {
             Some(found) => found,
             None => {
                 let stopped = || Unmeasured::Interrupted(done, experiment.points.len());
-                let found = pool.install(|| at_point(experiment, point, interrupted))?.ok_or_else(stopped)?;
-                for (plot, samples) in experiment.plots().zip(&found) {
+                let found = pool.install(|| at_point(experiment, &own, interrupted))?.ok_or_else(stopped)?;
+                for ((plot, point), samples) in plots().zip(&found) {
                     kept.keep_readings(plot, point, samples).map_err(Unmeasured::Failed)?;
                 }
                 found
@@ -154,7 +158,10 @@ pub(crate) fn stacked(experiment: &Experiment, points: Vec<Samples>) -> Measured
             for reading in readings {
                 match reading {
                     Reading::Alone(_) => {}
-                    Reading::Pooled { latencies, .. } => all_latencies.push(latencies),
+                    Reading::Pooled { latencies, violated, .. } => {
+                        all_latencies.push(latencies);
+                        all_violated.extend(violated);
+                    }
                     Reading::Unsafe { violated, .. } => all_violated.push(violated),
                 }
             }
@@ -166,20 +173,20 @@ pub(crate) fn stacked(experiment: &Experiment, points: Vec<Samples>) -> Measured
     *stacked.expect("an experiment has a plot")
 }
 
-/// Returns the samples of a point; `None` after an interrupt.
+/// Returns the samples at one position, for which each plot has a point; `None` after an interrupt.
 pub(crate) fn at_point(
     experiment: &Experiment,
-    point: &Point,
+    points: &[&Point],
     interrupted: &AtomicBool,
 ) -> Result<Option<Samples>, Unmeasured> {
-    from_journal(experiment, point, &mut Journal::none(), interrupted).map_err(|(_, why)| why)
+    from_journal(experiment, points, &mut Journal::none(), interrupted).map_err(|(_, why)| why)
 }
 
 /// Does the same for the seeds of a journal. Of several failures, returns the one with the lowest seed, and this seed.
 /// The result thus does not depend on the timing of the workers.
 pub(crate) fn from_journal(
     experiment: &Experiment,
-    point: &Point,
+    points: &[&Point],
     journal: &mut Journal,
     interrupted: &AtomicBool,
 ) -> Result<Option<Samples>, (u64, Unmeasured)> {
@@ -193,7 +200,7 @@ pub(crate) fn from_journal(
                 return None;
             }
             let record =
-                run(experiment, point, seed).map_err(|why| broken.set((seed, Unmeasured::Failed(why)))).ok()?;
+                run(experiment, points, seed).map_err(|why| broken.set((seed, Unmeasured::Failed(why)))).ok()?;
             if record.failure.is_some() {
                 lowest.fetch_min(seed, Ordering::Relaxed);
             }
@@ -224,8 +231,17 @@ pub(crate) fn from_journal(
 /// Returns the scenario and the seed of the run that has stopped [`measure`]; `None` if no run has.
 pub fn failed_run(experiment: &Experiment, kept: &Checkpoint) -> Option<(String, u64)> {
     let point = experiment.points.iter().find(|point| kept.get(experiment, point).is_none())?;
-    let fails = |seed: &u64| run(experiment, point, *seed).map_or(true, |record| record.failure.is_some());
-    scenario_of(experiment, point, experiment.file.seeds.all().find(fails)?)
+    experiment.file.seeds.all().find_map(|seed| failed_at(experiment, &experiment.points_at(point), seed))
+}
+
+/// Returns the scenario and the seed if that seed fails at one of these points.
+pub(crate) fn failed_at(experiment: &Experiment, points: &[&Point], seed: u64) -> Option<(String, u64)> {
+    let fails = |point: &&&Point| {
+        run_for(experiment, &plots_of(experiment, points, point), point, seed)
+            .map_or(true, |record| record.failure.is_some())
+    };
+    let point = points.iter().find(fails)?;
+    scenario_of(experiment, point, seed)
 }
 
 /// Returns the scenario that a seed runs at a point, and the seed.
@@ -251,16 +267,46 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
     Ok(finished)
 }
 
-/// Runs one seed, and returns its sample for each plot, or the reason why the run cannot be measured.
-fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<RunResult>, String> {
+/// Runs one seed, and returns its sample for each plot, or the reason why a run cannot be measured.
+fn run(experiment: &Experiment, points: &[&Point], seed: u64) -> Result<Record<RunResult>, String> {
+    let mut readings: Vec<Option<Reading>> = vec![None; points.len()];
+    let mut first_digest = None;
+    while let Some(place) = readings.iter().position(Option::is_none) {
+        let point = points[place];
+        let record = run_for(experiment, &plots_of(experiment, points, point), point, seed)?;
+        let RunResult::Readings(found) = record.result else { return Ok(record) };
+
+        let sharing = readings.iter_mut().zip(points).filter(|(_, other)| other.text == point.text);
+        sharing.zip(found).for_each(|((reading, _), found)| *reading = Some(found));
+        first_digest.get_or_insert(record.digest);
+    }
+
+    let result = RunResult::Readings(readings.into_iter().flatten().collect());
+    Ok(Record { digest: first_digest.expect("an experiment has a plot"), failure: None, result })
+}
+
+/// Returns the plots that have the same scenario as a point, and so share its runs.
+fn plots_of<'e>(experiment: &'e Experiment, points: &[&Point], point: &Point) -> Vec<&'e Experiment<'e>> {
+    experiment.plots().zip(points).filter(|(_, other)| other.text == point.text).map(|(plot, _)| plot).collect()
+}
+
+/// Runs one scenario for the plots that share it.
+fn run_for(
+    experiment: &Experiment,
+    plots: &[&Experiment],
+    point: &Point,
+    seed: u64,
+) -> Result<Record<RunResult>, String> {
     let drawn = experiment.with_drawn(point, seed)?;
     let ready = drawn.as_ref().unwrap_or(&point.ready);
     let scenario = &point.ready.scenario().file;
     // Such a run continues after a violation, so that its requests count too.
-    let any = |has: fn(&Metric) -> bool| experiment.plots().any(|plot| has(&plot.file.metric));
-    let counts_losses = any(Metric::counts_losses) || any(Metric::counts_violations) && any(Metric::is_about_clients);
+    let any = |has: fn(&Metric) -> bool| plots.iter().any(|plot| has(&plot.file.metric));
+    let survives =
+        experiment.plots().any(|plot| plot.file.metric.counts_violations() || plot.file.metric.counts_losses());
+    let counts_losses = any(Metric::counts_losses) || survives && any(Metric::is_about_clients);
     let options = || splitbrain_scenario::RunOptions { counts_losses, ..Default::default() };
-    let run_for = |metric: &Metric| match metric {
+    let run_with = |metric: &Metric| match metric {
         Metric::OfFamily(family) => {
             ready.measure_with(seed, options(), Some((family.name(), &family.arguments(scenario.nodes))))
         }
@@ -268,33 +314,38 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<RunRe
     };
 
     // One run serves all plots, but it can take only one measure of the family.
-    let mut metrics = experiment.plots().map(|plot| &plot.file.metric);
-    let first = metrics.find(|metric| matches!(metric, Metric::OfFamily(_))).unwrap_or(&experiment.file.metric);
-    let finished = run_for(first);
+    let mut metrics = plots.iter().map(|plot| &plot.file.metric);
+    let first = metrics.find(|metric| matches!(metric, Metric::OfFamily(_))).unwrap_or(&plots[0].file.metric);
+    let finished = run_with(first);
     let (series, x) = (&experiment.file.series[point.series].name, &experiment.xs[point.x].1);
     let failure = check(experiment, point, &finished, &format!("series `{series}`, x = {x}, seed {seed}")).err();
 
     let requests = counted_requests(&experiment.file, &finished);
-    let read = |plot: &Experiment| match &plot.file.metric {
+    let read = |plot: &&Experiment| match &plot.file.metric {
         metric if !metric.can_measure(&finished, scenario) => Reading::Alone(Sample::Nothing),
         metric @ Metric::OfFamily(_) if metric != first => {
-            Reading::Alone(metric.sample_from(&run_for(metric), scenario, plot.file.from))
+            Reading::Alone(metric.sample_from(&run_with(metric), scenario, plot.file.from))
         }
         metric => {
             let sample = metric.sample_of(&finished, &requests, scenario, plot.file.from);
             let loses_nothing = metric.counts_losses() && matches!(sample, Sample::Amount(0) | Sample::Outcome(false));
-            match &finished.summary.ending {
-                _ if plot.file.pools().is_some() => Reading::Pooled { sample, latencies: requests.latencies() },
-                Ending::Violated(violation) if loses_nothing => {
-                    Reading::Unsafe { sample, violated: violation.invariant.to_owned() }
+            let is_unseen = !any(Metric::counts_violations) && (loses_nothing || !any(Metric::counts_losses));
+            let violated = match &finished.summary.ending {
+                Ending::Violated(violation) if is_unseen => Some(violation.invariant.to_owned()),
+                _ => None,
+            };
+            match violated {
+                _ if plot.file.pools().is_some() => {
+                    Reading::Pooled { sample, latencies: requests.latencies(), violated }
                 }
-                _ => Reading::Alone(sample),
+                Some(violated) => Reading::Unsafe { sample, violated },
+                None => Reading::Alone(sample),
             }
         }
     };
     let (result, failure) = match failure.as_ref().and_then(Unmeasured::of_run) {
         Some((verdict, why)) => (RunResult::Stopped { verdict }, Some(why.to_owned())),
-        None => (RunResult::Readings(experiment.plots().map(read).collect()), None),
+        None => (RunResult::Readings(plots.iter().map(read).collect()), None),
     };
     Ok(Record { digest: finished.summary.digest, failure, result })
 }

@@ -284,7 +284,7 @@ impl Metric {
             Metric::Messages {} => {
                 "Messages between nodes count for the whole run, including heartbeats. An operation need not \
                  involve all nodes. With several clients, batches and entries that a leader sends again decide the \
-                 count: `--set clients=1` compares the rounds of protocols"
+                 count"
             }
             Metric::Unavailable { .. } => {
                 "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"
@@ -338,11 +338,6 @@ impl Metric {
 
     pub(crate) fn has_deadline(&self) -> bool {
         matches!(self, Metric::Availability { .. })
-    }
-
-    /// Returns whether the rate of an open load would decide the metric.
-    pub(crate) fn needs_own_clients(&self) -> bool {
-        matches!(self, Metric::Throughput {} | Metric::Messages {})
     }
 
     /// Returns whether a single run with a high value matters, however rare it is.

@@ -5,7 +5,7 @@
 
 use crate::control::{ControlFinding, controls_with, first_points};
 use crate::load::{Experiment, Point};
-use crate::measure::{Measured, Samples, at_point, from_journal, scenario_of, stacked};
+use crate::measure::{Measured, Samples, at_point, failed_at, from_journal, scenario_of, stacked};
 use crate::unmeasured::Unmeasured;
 use crate::workers::{Workers, workers};
 use splitbrain_results::Journal;
@@ -53,9 +53,9 @@ impl<'r> Recorded<'r> {
     ) -> Result<(Vec<ControlFinding>, Measured), Unmeasured> {
         let experiment = self.experiment;
         let measured = stacked(experiment, self.points(progress)?);
-        let controls = controls_with(experiment, &measured, &mut |point, is_part| match is_part {
-            true => self.next_part(point).map_err(|(_, why)| why),
-            false => self.pool.install(|| at_point(experiment, point, self.interrupted)),
+        let controls = controls_with(experiment, &measured, &mut |points, is_part| match is_part {
+            true => self.next_part(points).map_err(|(_, why)| why),
+            false => self.pool.install(|| at_point(experiment, points, self.interrupted)),
         });
         Ok((controls?, measured))
     }
@@ -67,8 +67,10 @@ impl<'r> Recorded<'r> {
     pub fn run_shard(&mut self, progress: &mut dyn FnMut(u64, u64)) -> Result<(), Unmeasured> {
         let (experiment, count) = (self.experiment, self.points(progress)?.len());
         for (control, point) in first_points(experiment) {
-            let changed = experiment.changed(point, &control.set).map_err(Unmeasured::Failed)?;
-            self.next_part(&changed).map_err(|(_, why)| why)?.ok_or(Unmeasured::Interrupted(count, count))?;
+            let changed = experiment.changed_points(point, &control.set).map_err(Unmeasured::Failed)?;
+            self.next_part(&Vec::from_iter(&changed))
+                .map_err(|(_, why)| why)?
+                .ok_or(Unmeasured::Interrupted(count, count))?;
         }
         Ok(())
     }
@@ -80,8 +82,12 @@ impl<'r> Recorded<'r> {
         let mut all = Vec::new();
         for (done, point) in points.iter().enumerate() {
             progress(each * done as u64, each * points.len() as u64);
-            let samples = self.next_part(point).map_err(|(seed, why)| {
-                self.failed_run = scenario_of(self.experiment, point, seed);
+            let own = self.experiment.points_at(point);
+            let samples = self.next_part(&own).map_err(|(seed, why)| {
+                self.failed_run = match own.iter().all(|other| other.text == point.text) {
+                    true => scenario_of(self.experiment, point, seed),
+                    false => failed_at(self.experiment, &own, seed),
+                };
                 why
             });
             all.push(samples?.ok_or(Unmeasured::Interrupted(done, points.len()))?);
@@ -89,9 +95,9 @@ impl<'r> Recorded<'r> {
         Ok(all)
     }
 
-    fn next_part(&mut self, point: &Point) -> Result<Option<Samples>, (u64, Unmeasured)> {
+    fn next_part(&mut self, points: &[&Point]) -> Result<Option<Samples>, (u64, Unmeasured)> {
         self.journal.begin(self.part);
         self.part += 1;
-        self.pool.install(|| from_journal(self.experiment, point, self.journal, self.interrupted))
+        self.pool.install(|| from_journal(self.experiment, points, self.journal, self.interrupted))
     }
 }

@@ -3,7 +3,7 @@
 use crate::metric::Metric;
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde_json::{Value, json};
-use splitbrain_scenario::{apply_value, full_path, value_of_text};
+use splitbrain_scenario::value_of_text;
 
 /// Reads a metric, which may have a short name such as `latency-p99`.
 ///
@@ -26,6 +26,16 @@ pub fn read_metric<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Metric,
     Metric::read(long).map_err(D::Error::custom)
 }
 
+impl std::str::FromStr for Metric {
+    type Err = String;
+
+    /// Reads a `--measure`: a name, or an object in JSON.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let written = serde_json::from_str(text).ok().filter(Value::is_object).unwrap_or_else(|| json!(text));
+        read_metric(written).map_err(|error| error.to_string())
+    }
+}
+
 /// Reads the values of an axis: a list, or a text as for `--vary`.
 pub(crate) fn read_values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Value>, D::Error> {
     match Value::deserialize(deserializer)? {
@@ -36,15 +46,6 @@ pub(crate) fn read_values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
         }
         other => Err(D::Error::custom(format!("found {other}, expected a list, or a range such as `0:0.3:0.05`"))),
     }
-}
-
-/// Sets a value in a scenario. The path may be short, such as `election_timeout`.
-pub(crate) fn set_value(scenario: &mut Value, path: &str, value: &Value) -> Result<(), String> {
-    let full = full_path(path);
-    let first_key = path.split(['.', '[']).next().unwrap_or_default();
-    // A scenario that has the short key itself must not get the long one too.
-    let has_short_key = scenario.get(first_key).is_some() && !full.starts_with(first_key);
-    apply_value(scenario, if has_short_key { path } else { &full }, value.clone())
 }
 
 /// Returns a value as an option would have it: a text has no quotes.

@@ -38,6 +38,6 @@ impl ExperimentFile {
     pub(crate) fn tests_theory(&self) -> bool {
         let below = std::iter::successors(self.below.as_ref(), |plot| plot.below.as_deref());
         let mut laws = self.laws.iter().chain(below.flat_map(|plot| &plot.laws));
-        !self.controls.is_empty() || laws.any(|line| line.holds != Expectation::Reference)
+        self.is_below_theory || !self.controls.is_empty() || laws.any(|line| line.holds != Expectation::Reference)
     }
 }

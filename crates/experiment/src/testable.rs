@@ -50,7 +50,7 @@ fn untested(file: &ExperimentFile, line: &LawLine, xs: &[Place], ys: &[Place], p
     let about: Vec<&Point> = points.iter().filter(|point| line.is_about(&file.series[point.series].name)).collect();
     let Some(cliff) = line.law.cliff() else {
         let said = |point: &&Point| {
-            let nodes = point.ready.scenario().file.nodes;
+            let nodes = point.nodes();
             line.law.at(ChartPoint { x: xs[point.x].at, y: ys[point.y].at, nodes })
         };
         let spot = |point: &&&Point| said(point).is_some();

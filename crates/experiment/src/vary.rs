@@ -2,11 +2,11 @@
 
 use crate::chosen::{CRASHED, DOWN};
 use crate::file::{Axis, PointAt};
-use crate::short::{set_value, text_of_value};
+use crate::short::text_of_value;
 use crate::values::{ValueKind, positions};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos};
-use splitbrain_scenario::Problem;
+use splitbrain_scenario::{Problem, count_of_nodes, set_value};
 
 /// A position on an axis, with its label and its changes to the scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -37,7 +37,8 @@ impl Place {
     /// # Errors
     /// Returns an error if a path does not exist in the scenario.
     pub fn apply(&self, scenario: &mut Value, series: &str) -> Result<bool, Problem> {
-        let mut set = |path: &str, value: &Value| set_value(scenario, path, value).map_err(|why| Problem::at("", why));
+        let mut set =
+            |path: &str, value: &Value| set_value(scenario, path, value.clone()).map_err(|why| Problem::at("", why));
         match &self.change {
             Change::Path(path, value) => set(path, value)?,
             Change::Set(point) => {
@@ -45,7 +46,7 @@ impl Place {
                 point.set.iter().chain(only).try_for_each(|(path, value)| set(path, value))?;
             }
             Change::Crash(count, at) => {
-                let nodes = scenario["nodes"].as_u64().unwrap_or(0);
+                let nodes = nodes_in(scenario).unwrap_or(0);
                 if *count > nodes {
                     return Ok(false);
                 }
@@ -64,7 +65,7 @@ pub(crate) fn crash_independently(scenario: &mut Value, share: &Value, at: Nanos
         return Ok(());
     }
     let crash = |node| json!({ "crash": { "at": at, "target": format!("n{node}"), "for": "forever", "seeds": share } });
-    add_faults(scenario, (1..=scenario["nodes"].as_u64().unwrap_or(0)).map(crash))
+    add_faults(scenario, (1..=nodes_in(scenario).unwrap_or(0)).map(crash))
 }
 
 /// Checks the keys `crashed` and `down` of a point. Returns false if the scenario has fewer nodes than are to crash.
@@ -79,15 +80,16 @@ pub fn check_crashes(scenario: &Value) -> Result<bool, Problem> {
 
     let Some(value) = scenario.get(CRASHED) else { return Ok(true) };
     let count = value.as_u64().ok_or_else(|| wrong(CRASHED, value, "a whole number"))?;
-    Ok(scenario["nodes"].as_u64().is_none_or(|nodes| count <= nodes))
+    Ok(nodes_in(scenario).is_none_or(|nodes| count <= nodes))
 }
 
-pub fn add_faults(scenario: &mut Value, more: impl Iterator<Item = Value>) -> Result<(), Problem> {
-    let whole = scenario.as_object_mut().ok_or_else(|| Problem::at("scenario", "found no object"))?;
-    let faults = whole.entry("faults").or_insert_with(|| json!([]));
-    let list = faults.as_array_mut().ok_or_else(|| Problem::at("scenario.faults", "found no list"))?;
-    list.extend(more);
-    Ok(())
+/// Returns the number of nodes as it is written. Nodes that join later do not count.
+pub(crate) fn nodes_in(scenario: &Value) -> Option<u64> {
+    count_of_nodes(scenario.as_object()?)
+}
+
+pub fn add_faults(scenario: &mut Value, mut more: impl Iterator<Item = Value>) -> Result<(), Problem> {
+    more.try_for_each(|fault| set_value(scenario, "faults+", fault)).map_err(|why| Problem::at("scenario.faults", why))
 }
 
 /// Returns the positions of an axis, in the order of the file.

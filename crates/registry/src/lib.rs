@@ -263,7 +263,7 @@ pub fn scenario_schema(entries: &[Entry]) -> serde_json::Value {
         config: (entry.config_schema)(),
         checks: entry.invariants().map(|invariant| invariant.name).collect(),
         facts: entry.family.facts.iter().map(|fact| fact.name).collect(),
-        operations: entry.family.operations,
+        operations: entry.protocol.family.all_operations,
     };
     schema::of_scenarios(&entries.iter().map(words).collect::<Vec<_>>())
 }

@@ -33,8 +33,7 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
             return Some(Problem::at(format!("{key}.choice"), why));
         }
         if matches!(fault.kind, Kind::Members(_)) && harness.administrator.is_none() {
-            let why = "this cluster has no administrator: expected `raft` or `multi-paxos` with `config.membership`, \
-                       or `hash-table` with `config.administrator`; `join` and `leave` in a scenario file add it";
+            let why = format!("`{}` has no administrator that could want other members", file.protocol);
             return Some(Problem::at(key, why));
         }
         if let Some(problem) = impossible_on_machine(fault, harness, &key) {

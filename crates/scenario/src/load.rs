@@ -1,50 +1,35 @@
-//! Loads scenarios: parses the text, applies overrides, and makes the checks that need no protocol.
+//! Loads scenarios in three steps, and in one direction:
+//!
+//! 1. [`syntax`](crate::syntax) reads the text into a document.
+//! 2. [`overlay`](crate::overlay) applies the overrides to that document. This module then gives it its types, and makes
+//!    the checks that need no protocol.
+//! 3. [`resolve`](crate::resolve) completes the scenario with its protocol.
 
-mod check;
-mod compose;
-mod context;
-mod hints;
-mod host;
-mod loose_keys;
-mod members;
-mod overrides;
-mod place;
+pub(crate) mod check;
+pub(crate) mod hints;
 mod problems;
 mod reader;
 mod retype;
-mod roles;
-mod sentence;
-mod short_forms;
-mod source;
 mod strict;
-pub(crate) mod synonyms;
-mod syntax;
 mod understand;
-mod verbatim;
-mod verbs;
-mod yaml;
 
 use crate::error::line_and_column;
-use crate::{Expect, Problem, ScenarioError, ScenarioFile};
+use crate::resolve::Unresolved;
+use crate::syntax::source::{STDIN, in_failure_file, text_of};
+use crate::syntax::{Document, aliases};
+use crate::{Expect, Problem, ScenarioError, ScenarioFile, apply_override};
 use check::check;
-pub(crate) use loose_keys::move_units;
-pub use overrides::{apply_override, apply_value, full_path, value_of_text};
-use problems::{counts, parse_text, placed, tree_of};
+pub(crate) use problems::lists_for_objects;
+use problems::{counts, placed};
 pub(crate) use reader::{ReadError, read};
-pub use sentence::Sentence;
 use serde_json::Value;
-pub use source::bytes_of;
-use source::{STDIN, in_failure_file, text_of};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{FormerBehaviour, NodeRole, SortedSet};
-use splitbrain_core::spec::story::some_of;
+use splitbrain_core::node::{FormerBehaviour, SortedSet};
+use splitbrain_engine::config::WorkloadConfig;
 use std::path::Path;
 pub use strict::Strict;
-pub use syntax::json_of;
-use syntax::parse_json;
-use understand::{Parsed, lies_in, understand};
+use understand::{PROBLEMS_MAX, Parsed, lies_in, understand};
 pub(crate) use understand::{section, section_with};
-pub use verbs::OTHER_VERBS;
 
 /// A scenario as loaded, with its overrides applied.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,13 +49,14 @@ pub struct Scenario {
     /// Whether this host must have the programs of the nodes. A caller that starts nothing can switch this off.
     pub needs_programs: bool,
     /// The errors found so far.
-    problems: Vec<Problem>,
+    pub(crate) problems: Vec<Problem>,
+    /// For the faults with two readings: which one runs.
+    pub(crate) remarks: Vec<Problem>,
     /// The keys of the parts that could not be parsed.
-    broken: SortedSet<String>,
-    /// The names in faults that may be roles of the protocol.
-    unknown_targets: Vec<String>,
-    /// The roles that have replaced such names.
-    roles: Vec<NodeRole>,
+    pub(crate) broken: SortedSet<String>,
+    pub(crate) unresolved: Unresolved,
+    /// The workload as it is written, if the plain one has completed it.
+    pub(crate) before_plain: Option<Box<WorkloadConfig>>,
     /// The digest of the run, if the scenario comes from a failure file.
     pub(crate) recorded_digest: Option<String>,
     /// Whether this is a variant that a search has made, and not what its file says.
@@ -86,7 +72,8 @@ impl Scenario {
         scenario.file.faults = Vec::new();
         scenario.file.failures = Default::default();
         scenario.file.plan = None;
-        scenario.unknown_targets.clear();
+        scenario.unresolved.faults.clear();
+        scenario.remarks.clear();
         let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect);
         scenario.file.expect = Expect { holds, except, ..Expect::default() };
         scenario
@@ -104,7 +91,7 @@ impl Scenario {
     /// with those that are found when the protocol is known.
     ///
     /// # Errors
-    /// If the file cannot be read or is not valid JSON. With overrides, also if the file itself contains an error.
+    /// If the file cannot be read, is neither JSON nor YAML, or has no place for an override.
     pub fn read_so_far(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
         let origin = path.display().to_string();
         let text = text_of(path, &origin)?;
@@ -113,116 +100,129 @@ impl Scenario {
 
     /// Does the same for a text. Errors show `origin` as the name of the file.
     pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
-        let Some(recorded) = in_failure_file(text) else { return Self::parse_with_roles(text, origin, overrides, &[]) };
-        let scenario = Self::parse_with_roles(&recorded.scenario, origin, overrides, &[])?;
-        Ok(Scenario { recorded_digest: recorded.digest, ..scenario })
+        let Some(recorded) = in_failure_file(text) else { return Self::of_text(text, origin, overrides) };
+        Ok(Scenario { recorded_digest: recorded.digest, ..Self::of_text(&recorded.scenario, origin, overrides)? })
     }
 
-    fn parse_with_roles(
-        text: &str,
-        origin: &str,
-        overrides: &[String],
-        roles: &[NodeRole],
-    ) -> Result<Self, ScenarioError> {
-        let error = |problems| ScenarioError { origin: origin.to_owned(), problems, text: Some(text.to_owned()) };
-        let mut value = as_written(text, &[]).map_err(|problem| error(vec![problem]))?;
-        let mut unknown_targets = roles::resolve(&mut value, roles);
-        let (tree, mut understood) = parse_text(text, value).map_err(|problem| error(vec![problem]))?;
-        if !overrides.is_empty() {
-            // The original file must be valid too, so that its errors keep their positions.
-            if !understood.problems.is_empty() && unknown_targets.is_empty() {
-                return Err(error(placed(understood.problems, &tree)));
-            }
-            let mut value = as_written(text, overrides).map_err(|problem| error(vec![problem]))?;
-            unknown_targets.extend(roles::resolve(&mut value, roles));
-            understood = overridden(value);
-        }
-        let Parsed { mut file, mut problems, mut broken } = understood;
-        host::keep_real_cpu(&mut file);
+    fn of_text(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
+        let error =
+            |problem| ScenarioError { origin: origin.to_owned(), problems: vec![problem], text: Some(text.to_owned()) };
+        let Document { value, tree, duplicates } = Document::of_scenario(text).map_err(error)?;
+
+        let mut scenario = if overrides.is_empty() {
+            Scenario::of_document(value, origin)
+        } else {
+            let mut scenario = Scenario::of_document(overridden(value.clone(), overrides).map_err(error)?, origin);
+            scenario.blame_overrides(value, &tree);
+            scenario
+        };
+        scenario.problems.splice(..0, duplicates);
+        Ok(Scenario { overrides: overrides.to_vec(), text: text.to_owned(), ..scenario })
+    }
+
+    /// Gives a document its types. The result has no text, so its errors have no positions.
+    pub fn of_document(mut document: Value, origin: &str) -> Self {
+        aliases::rename_keys(&mut document);
+        let Parsed { mut file, mut problems, remarks, mut broken, unresolved } = understand(document);
         if file.about.is_empty() {
             file.about = format!("A cluster runs {}", file.protocol);
         }
+
         let found: Vec<Problem> = check(&file).into_iter().filter(|problem| counts(problem, &broken)).collect();
         broken.extend(found.iter().map(|problem| problem.key.clone()).filter(|key| key == "nodes"));
         // A bad entry has been removed, and so leaves a gap in its table.
         let has_gap = problems.iter().any(|problem| lies_in(&problem.key, "network.rtt"));
         problems.extend(found.into_iter().filter(|problem| !(has_gap && problem.key == "network.rtt")));
-        let id = id_of(Path::new(origin));
-        let (origin, overrides, text) = (origin.to_owned(), overrides.to_vec(), text.to_owned());
-        Ok(Scenario {
-            id,
-            origin,
-            overrides,
+
+        Scenario {
+            id: id_of(Path::new(origin)),
+            origin: origin.to_owned(),
+            overrides: Vec::new(),
             file,
             drawn: None,
             needs_programs: true,
-            text,
+            text: String::new(),
             problems,
+            remarks,
             broken,
-            unknown_targets,
-            roles: roles.to_vec(),
+            unresolved,
+            before_plain: None,
             recorded_digest: None,
             is_variant: false,
             former: None,
-        })
+        }
+    }
+
+    /// Says which errors the overrides have caused. The others are in the text, and get their positions.
+    fn blame_overrides(&mut self, written: Value, tree: &crate::syntax::place::Tree) {
+        if self.problems.is_empty() {
+            return;
+        }
+        let own = Scenario::of_document(written, &self.origin).problems;
+        let is_pending = |key: &str| self.unresolved.strays.contains_key(key) || key.starts_with("faults[");
+        for problem in self.problems.iter_mut().take(PROBLEMS_MAX) {
+            if !own.contains(problem) {
+                problem.message.push_str(" (after --set)");
+            } else if !is_pending(&problem.key) {
+                *problem = placed(vec![problem.clone()], tree).remove(0);
+            }
+        }
     }
 
     /// Reads the text again as far as possible, with these overrides instead of its own.
     pub fn with_overrides(&self, overrides: &[String]) -> Result<Self, ScenarioError> {
-        let again = Self::parse_with_roles(&self.text, &self.origin, overrides, &[])?;
+        let again = Self::of_text(&self.text, &self.origin, overrides)?;
         Ok(Scenario { recorded_digest: self.recorded_digest.clone(), ..again })
     }
 
-    /// Returns whether a fault has a target that only the protocol can know.
-    pub fn needs_roles(&self) -> bool {
-        !self.unknown_targets.is_empty()
+    /// Returns the document: the text with its overrides, before the protocol has added anything.
+    ///
+    /// # Panics
+    /// If the scenario has no text.
+    pub fn document(&self) -> Value {
+        let written = Document::of_scenario(&self.text).and_then(|read| overridden(read.value, &self.overrides));
+        written.expect("it was read before")
     }
 
-    /// Reads the text again, with the roles of its protocol.
-    pub(crate) fn with_roles(self, roles: &[NodeRole]) -> Result<Self, ScenarioError> {
-        let mut again = Self::parse_with_roles(&self.text, &self.origin, &self.overrides, roles)?;
-
-        let names = roles.iter().map(|role| &role.name).chain(again.file.network.zones.keys());
-        let names = some_of(names.map(|name| format!("`{name}`")));
-        for name in again.unknown_targets.iter().filter(|_| !names.is_empty()) {
-            let quotes = |problem: &&mut Problem| problem.message.starts_with(&format!("`{name}`"));
-            for problem in again.problems.iter_mut().filter(quotes).filter(|found| !found.message.ends_with(&names)) {
-                problem.message += &format!("; this cluster also has {names}");
-            }
-        }
-
-        // The caller may have changed other parts since.
-        let file = ScenarioFile { faults: again.file.faults, ..self.file };
-        let Scenario { id, drawn, needs_programs, .. } = self;
-        Ok(Scenario { file, id, drawn, needs_programs, unknown_targets: Vec::new(), ..again })
+    /// Returns whether a part has an error that the protocol can remove, such as a role as a target.
+    pub fn needs_protocol(&self) -> bool {
+        !self.unresolved.faults.is_empty() || !self.unresolved.strays.is_empty()
     }
 
-    /// Returns the content as JSON. Roles stay names, because their nodes depend on the other settings.
-    pub fn to_json(&self) -> Value {
+    /// Returns the content as a document with every key. Roles stay names, because their nodes depend on other keys.
+    pub(crate) fn to_json(&self) -> Value {
         let mut scenario = self.file.to_json().expect("a scenario is plain data");
-        if self.needs_roles() {
-            scenario["faults"] = as_written(&self.text, &self.overrides).expect("it was read before")["faults"].take();
+        for pending in self.unresolved.faults.iter().filter(|it| self.file.faults.get(it.place) == Some(&it.stand_in)) {
+            scenario["faults"][pending.place] = pending.written.clone();
+        }
+        for (key, value) in &self.unresolved.strays {
+            scenario["workload"]
+                .as_object_mut()
+                .filter(|workload| workload.get(key) == Some(value))
+                .map(|it| it.remove(key));
+            scenario[key] = value.clone();
         }
         scenario
     }
 
-    /// Rewrites the short forms, zones and roles in the JSON of a variant.
-    pub(crate) fn spell_out(&self, variant: &mut Value) {
-        short_forms::expand(variant);
-        short_forms::expand_lost_changes(variant);
-        roles::resolve(variant, &self.roles);
+    /// Returns a variant of the scenario with the same name and overrides. Its protocol must still resolve it.
+    pub(crate) fn with_document(&self, document: Value) -> Self {
+        let Scenario { id, overrides, needs_programs, text, former, .. } = self;
+        let (id, overrides, text) = (id.clone(), overrides.clone(), text.clone());
+        let variant = Scenario::of_document(document, &self.origin);
+        Scenario { id, overrides, text, needs_programs: *needs_programs, former: *former, is_variant: true, ..variant }
     }
 
-    /// Returns a variant of the scenario with the same name and overrides.
+    /// Does the same with a complete file.
     ///
     /// # Errors
     /// If the variant is invalid.
     pub fn with_file(&self, file: ScenarioFile) -> Result<Self, ScenarioError> {
         let problems = check(&file);
         let recorded_digest = self.recorded_digest.clone().filter(|_| file == self.file);
-        let (broken, unknown_targets) = Default::default();
+        let (broken, unresolved, remarks) = Default::default();
         let is_variant = self.is_variant || file != self.file;
-        Scenario { file, problems, broken, unknown_targets, recorded_digest, is_variant, ..self.clone() }.whole()
+        Scenario { file, problems, remarks, broken, unresolved, recorded_digest, is_variant, ..self.clone() }.whole()
     }
 
     /// Returns the scenario, or the errors that have been found so far.
@@ -243,22 +243,27 @@ impl Scenario {
     /// Returns the line and the column of a key, both starting at 1. Returns `None` if there are overrides, because one
     /// of them may have set the key.
     pub(crate) fn place_of(&self, key: &str) -> Option<(usize, usize)> {
-        let (tree, _) = self.overrides.is_empty().then(|| tree_of(&self.text)).flatten()?;
+        let tree = self.overrides.is_empty().then(|| Document::of_scenario(&self.text).ok()).flatten()?.tree;
         tree.has(key).then(|| line_and_column(&self.text, tree.find(key, false).start))
     }
 
     /// Returns whether the text of the scenario has a key.
     pub(crate) fn has_key(&self, key: &str) -> bool {
-        tree_of(&self.text).is_some_and(|(tree, _)| tree.has(key))
+        Document::of_scenario(&self.text).is_ok_and(|document| document.tree.has(key))
     }
 
     /// Combines the errors found so far with `more`. With overrides, errors have no position, because an override may
     /// be the cause.
     pub fn error(&self, more: Vec<Problem>) -> ScenarioError {
-        let more = more.into_iter().filter(|problem| counts(problem, &self.broken));
+        let more = more.into_iter().take(PROBLEMS_MAX).filter(|problem| counts(problem, &self.broken));
         let mut problems: Vec<Problem> = self.problems.iter().cloned().chain(more).collect();
+        if problems.len() > PROBLEMS_MAX + 1 {
+            problems.truncate(PROBLEMS_MAX);
+            let why = format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported");
+            problems.push(Problem::at(problems[PROBLEMS_MAX - 1].key.clone(), why));
+        }
         if self.overrides.is_empty()
-            && let Some((tree, _)) = tree_of(&self.text)
+            && let Ok(Document { tree, .. }) = Document::of_scenario(&self.text)
         {
             problems = placed(problems, &tree);
         }
@@ -268,14 +273,8 @@ impl Scenario {
     }
 }
 
-/// Returns the JSON of a scenario with its overrides, and without short forms.
-fn as_written(text: &str, overrides: &[String]) -> Result<Value, Problem> {
-    let mut value = parse_json(text)?;
-    loose_keys::gather(&mut value);
-    short_forms::expand(&mut value);
-    loose_keys::move_strays(&mut value);
-    synonyms::resolve(&mut value, "")?;
-
+/// Returns a document with its overrides.
+fn overridden(mut value: Value, overrides: &[String]) -> Result<Value, Problem> {
     // These limits were measured for other settings. They go first, so that an override can set new ones.
     let keeps_limits = overrides.is_empty() || overrides.iter().any(|change| change == "expect.as-written=false");
     if !keeps_limits
@@ -287,20 +286,8 @@ fn as_written(text: &str, overrides: &[String]) -> Result<Value, Problem> {
         expect.remove("settles-within");
     }
 
-    for change in overrides {
-        apply_override(&mut value, change)?;
-        short_forms::expand(&mut value);
-    }
-    short_forms::expand_lost_changes(&mut value);
+    overrides.iter().try_for_each(|change| apply_override(&mut value, change))?;
     Ok(value)
-}
-
-fn overridden(value: Value) -> Parsed {
-    let mut understood = understand(value, &SortedSet::new());
-    for problem in &mut understood.problems {
-        problem.message.push_str(" (after --set)");
-    }
-    understood
 }
 
 /// Returns the id of a scenario: its path under `scenarios/`, or just the name of the file. Both without extension.

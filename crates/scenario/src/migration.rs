@@ -3,6 +3,8 @@
 //! A schedule does not name its release, so it is tried with each behaviour. The current one wins unless a former one
 //! fits better. A violation in the current protocol is never traded for a pass.
 
+mod predates;
+
 use crate::{Prepared, Scenario, ScenarioFile, Seed, VerdictKind};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{FormerBehaviour, Revision};
@@ -11,8 +13,14 @@ use splitbrain_engine::faults::declared::{Fault, Kind, Target};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 
-/// The releases up to [`Revision::Fourth`], as they name themselves in the `source` of a file that they write.
-const RELEASES: [&str; 4] = ["(b049b61", "(1638fea", "(47a0bbad", "(cb24a9e2"];
+/// The releases, as they name themselves in the `source` of a file that they write.
+const RELEASES: [(&str, Revision); 5] = [
+    ("b049b61", Revision::Fourth),
+    ("1638fea", Revision::Fourth),
+    ("47a0bbad", Revision::Fourth),
+    ("cb24a9e2", Revision::Fourth),
+    ("39550568", Revision::Fifth),
+];
 
 /// How well a schedule fits a behaviour, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,14 +35,24 @@ enum Fit {
 }
 
 impl ScenarioFile {
-    /// Returns whether splitbrain has written this file.
-    pub(crate) fn is_generated(&self) -> bool {
-        self.source.as_ref().is_some_and(|source| source.contains("written by version"))
+    /// Iterates over the versions in the stamps of `source`: "written by version 0.1.0 (cb24a9e2) with `splitbrain …`".
+    /// Returns the commit of each, which may be empty.
+    fn stamps(&self) -> impl Iterator<Item = &str> {
+        let stamps = self.source.iter().flat_map(|source| source.split("written by version ").skip(1));
+        let versions = stamps.filter_map(|stamp| Some(stamp.split_once(" with `")?.0));
+        let numbered = versions.filter(|version| version.starts_with(|first: char| first.is_ascii_digit()));
+        numbered.map(|version| version.split_once('(').map_or("", |(_, commit)| commit))
     }
 
-    /// Returns whether an earlier release has done so.
-    pub(crate) fn is_of_release(&self) -> bool {
-        self.is_generated() && RELEASES.iter().any(|one| self.source.as_ref().is_some_and(|all| all.contains(one)))
+    /// Returns whether splitbrain has written this file.
+    pub(crate) fn is_generated(&self) -> bool {
+        self.stamps().next().is_some()
+    }
+
+    /// Returns the engine of the earliest release that has done so.
+    pub(crate) fn written_by(&self) -> Option<Revision> {
+        let release = |commit: &str| RELEASES.iter().find(|(name, _)| commit.starts_with(name));
+        self.stamps().filter_map(release).map(|(_, revision)| *revision).min()
     }
 }
 
@@ -50,7 +68,7 @@ impl Prepared {
     pub(crate) fn migrated(self) -> Self {
         match &self.schedule {
             // The protocol of servers is their own code, and the timers in a schedule need their machine.
-            Some(_) if self.runs_servers() && self.scenario.file.is_of_release() => self.with_former_engine(),
+            Some(_) if self.runs_servers() && self.scenario.file.written_by().is_some() => self.with_former_engine(),
             _ if self.scenario.file.lenient => self,
             Some(_) if self.protocol().former_behaviours.is_empty() => self,
             Some(_) => self.with_best_fit(),
@@ -58,8 +76,20 @@ impl Prepared {
         }
     }
 
-    /// Returns how the engine of earlier releases ran this scenario, if that can make a difference.
+    /// Returns how the engine of the release that has written this file ran it, if that can make a difference.
     fn former_engine(&self) -> Option<FormerBehaviour> {
+        let is_fifth = self.scenario.file.written_by() == Some(Revision::Fifth);
+        self.fourth_engine().filter(|_| !is_fifth).or(self.fifth_engine())
+    }
+
+    fn fifth_engine(&self) -> Option<FormerBehaviour> {
+        let difference = "a random target can be down, `heal` ends only partitions, and faults of one instant have \
+                          another order";
+        let has_faults = !self.scenario.file.faults.is_empty();
+        has_faults.then_some(FormerBehaviour { revision: Revision::Fifth, difference, is_mistake: false })
+    }
+
+    fn fourth_engine(&self) -> Option<FormerBehaviour> {
         let file = &self.scenario.file;
         let repeats = |fault: &Fault| fault.timing.every.is_some() || fault.timing.whenever.is_some();
         let is_for_follower = |fault: &Fault| fault.targets().iter().any(|(target, _)| *target == Target::Follower);
@@ -89,7 +119,7 @@ impl Prepared {
 
     /// Returns whether an earlier release has saved this scenario with a seed, for example as a branch.
     fn is_saved_by_release(&self) -> bool {
-        self.scenario.file.seed.is_some() && self.scenario.file.is_of_release()
+        self.scenario.file.seed.is_some() && self.scenario.file.written_by().is_some()
     }
 
     /// Selects the behaviour with which the seed of a failure file gives the recorded run.
@@ -109,8 +139,10 @@ impl Prepared {
 
         // To compare digests, the nodes must be able to start.
         let can_run = !self.protocol().is_external || self.scenario.needs_programs && self.is_saved_by_release();
-        let of_engine = self.former_engine().filter(|_| can_run);
-        if of_engine.is_none() && self.protocol().former_behaviours.is_empty() {
+        let is_fifth = self.scenario.file.written_by() == Some(Revision::Fifth);
+        let engines = [self.fifth_engine(), self.fourth_engine().filter(|_| !is_fifth)];
+        let of_engine: Vec<FormerBehaviour> = engines.into_iter().flatten().filter(|_| can_run).collect();
+        if of_engine.is_empty() && self.protocol().former_behaviours.is_empty() {
             return self;
         }
 
@@ -141,13 +173,15 @@ impl Prepared {
         self
     }
 
-    /// Keeps the verdict of a scenario that names the seed of a failure, if an earlier release has found that seed.
+    /// Keeps the verdict of a scenario that names the seed of a failure, if cb24a9e2 or an earlier release may have found
+    /// that seed. This is the only choice that depends on a verdict, and it must not grow.
     fn with_expected_failure(mut self) -> Self {
         let Scenario { file, overrides, drawn, is_variant, .. } = &self.scenario;
         let is_as_written = overrides.is_empty() && drawn.is_none() && !is_variant;
         let expects_failure = file.expect.violates.is_some() || file.expect.stalls.is_some();
-        let (Some(Seed(seed)), Some(former)) = (file.seed, self.former_engine()) else { return self };
-        if !is_as_written || !expects_failure || self.protocol().is_external {
+        let (Some(Seed(seed)), Some(former)) = (file.seed, self.fourth_engine()) else { return self };
+        if !is_as_written || !expects_failure || self.protocol().is_external || !predates::fifth_release(&self.scenario)
+        {
             return self;
         }
 

@@ -41,7 +41,7 @@ impl Vocabulary {
         Vocabulary {
             invariants: invariants.iter().map(|invariant| invariant.name).collect(),
             not_guaranteed,
-            operations: protocol.family.operations,
+            operations: protocol.family.all_operations,
             has_leaders: protocol.family.has_leaders,
             has_doubts: protocol.family.has_doubts,
             facts: protocol.family.facts,

@@ -12,7 +12,6 @@ use crate::protocol::{ConfigOf, Configured, ProtocolType};
 use crate::regions::connect_clients;
 use crate::variants::with_variants;
 use crate::{Problem, ProblemKind, Scenario, ScenarioError, ScenarioFile};
-use serde_json::json;
 use splitbrain_core::node::{Delays, FormerBehaviour, Harness, Leaders, NodeRole, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::names::nearest;
@@ -50,29 +49,26 @@ impl Prepared {
         if let Err(why) = check_catchers(protocol) {
             found.push(Problem::at("protocol", why));
         }
-        if scenario.needs_roles() {
-            let roles = roles_in(protocol, &scenario.file);
-            scenario = scenario.with_roles(&roles)?;
-        }
-        crate::spelling::respell_names(&mut scenario.file, protocol);
+        scenario.resolve(protocol, &mut found);
         check_bugs(&mut scenario.file, protocol.bugs, &mut found);
         let config = checked_config(protocol, &scenario.file, &mut found);
-        Self::resolve(protocol, scenario, config, found)
+        Self::check(protocol, scenario, config, found)
     }
 
     /// Checks everything except the configuration against the protocol and its family.
-    fn resolve(
+    fn check(
         protocol: &ProtocolType,
         mut scenario: Scenario,
         config: Option<Box<dyn Configured>>,
         mut found: Vec<Problem>,
     ) -> Result<Self, ScenarioError> {
-        let declared = scenario.clone();
         let config = config.and_then(|config| checked_variants(config, &scenario, &mut found));
         // A panic here is reported below.
         let harness = config.as_deref().and_then(|config| catch_panic(|| config.harness(scenario.file.nodes)).ok());
         let harness = harness.unwrap_or_default();
         let members = scenario.file.nodes - harness.helpers;
+        crate::resolve::workload::choose(&mut scenario, harness.plain_workload);
+        let declared = scenario.clone();
         found.extend(add_plan(&mut scenario.file, config.as_deref(), members).err());
         // After an error, a key of a rate may be missing only because its value was wrong.
         if scenario.is_whole() {
@@ -149,9 +145,13 @@ impl Prepared {
             Ok(serde_json::Value::Object(written)) => scenario.file.config = written,
             Ok(_) | Err(_) => return Err(scenario.error(vec![Problem::at("config", "is not written as an object")])),
         }
+        // A planted bug asks for the demanding workload.
+        if let Some(workload) = scenario.before_plain.take_if(|_| scenario.file.without_bugs().is_some()) {
+            scenario.file.workload = *workload;
+        }
         let mut found = Vec::new();
         let config = allowed(config, &scenario.file, &mut found);
-        Self::resolve(protocol, scenario, config, found)
+        Self::check(protocol, scenario, config, found)
     }
 
     pub(crate) fn protocol(&self) -> &'static ProtocolType {
@@ -185,7 +185,7 @@ fn add_failures(file: &mut ScenarioFile, family: &Outline, members: u32) -> Resu
 fn check_faults(file: &ScenarioFile, family: &Outline, members: u32, found: &mut Vec<Problem>) {
     for (place, fault) in file.faults.iter().enumerate() {
         if let Err((key, why)) = fault.check_in(family, members, file.run.length) {
-            let corrected = with_nearest_fact(fault, family).map(|fault| format!(" Then write {}", json!(fault)));
+            let corrected = with_nearest_fact(fault, family).map(|fault| format!(" Then write `{}`", fault.sentence()));
             found.push(Problem::at(format!("faults[{place}].{key}"), why + &corrected.unwrap_or_default()));
         }
     }
@@ -204,7 +204,7 @@ fn with_nearest_fact(fault: &Fault, family: &Outline) -> Option<Fault> {
 /// are the names of the default one.
 pub(crate) fn roles_in(protocol: &ProtocolType, file: &ScenarioFile) -> Vec<NodeRole> {
     let mut file = file.clone();
-    crate::spelling::respell_names(&mut file, protocol);
+    crate::resolve::config::respell_names(&mut file, protocol);
     let config = checked_config(protocol, &file, &mut Vec::new()).or_else(|| {
         file.config.clear();
         checked_config(protocol, &file, &mut Vec::new())
@@ -256,7 +256,7 @@ fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &N
 }
 
 /// Reads the configuration of the protocol and checks it.
-fn checked_config(
+pub(crate) fn checked_config(
     protocol: &ProtocolType,
     file: &ScenarioFile,
     found: &mut Vec<Problem>,
@@ -283,9 +283,13 @@ fn read_config(protocol: &ProtocolType, file: &ScenarioFile, found: &mut Vec<Pro
     let config = section_with("config", serde_json::Value::Object(file.config.clone()), found, protocol.read_config)?;
     for problem in &mut found[before..] {
         if let ProblemKind::UnknownKey(key) = &problem.kind
-            && let Some(hint) = crate::spelling::roles_apart(key, file, protocol)
+            && let Some(hint) = crate::resolve::config::roles_apart(key, file, protocol)
         {
             problem.message = format!("unknown key `{key}`: {hint}");
+        } else if let ProblemKind::UnknownKey(key) = &problem.kind
+            && let Some(ours) = nearest(key, ScenarioFile::KEYS).filter(|_| !problem.message.ends_with('?'))
+        {
+            problem.message += &format!("; did you mean `{ours}`, outside of `config`?");
         }
     }
     if found.len() > before {
@@ -297,7 +301,7 @@ fn read_config(protocol: &ProtocolType, file: &ScenarioFile, found: &mut Vec<Pro
 /// Returns the configuration if the protocol accepts it.
 fn allowed(config: Box<dyn Configured>, file: &ScenarioFile, found: &mut Vec<Problem>) -> Option<Box<dyn Configured>> {
     if let Err((key, why)) = config.check_config(file.nodes) {
-        found.push(Problem::at(format!("config.{key}"), why));
+        found.push(Problem::at(if key == "nodes" { key.to_owned() } else { format!("config.{key}") }, why));
         return None;
     }
     check_counts(file, &*config, found);

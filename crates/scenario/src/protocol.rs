@@ -1,14 +1,15 @@
 //! A protocol as plain data and a trait object, so that loading and judging scenarios is compiled only once.
 
 use crate::load::{ReadError, read};
-use serde_json::Value;
+use serde_json::{Map, Value};
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, FinalReads, FormerBehaviour, Harness, Nanos, Need, NodeRole, PlantedBug, Protocol,
+    BugCount, Deadline, Delays, FinalReads, FormerBehaviour, Harness, MemberKeys, Nanos, Need, NodeRole, PlantedBug,
+    Protocol,
 };
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::outline::Outline;
-use splitbrain_engine::erased::{AnyOp, Blueprint, Variants};
+use splitbrain_engine::erased::{AnyOp, Blueprint, Derive, Variants};
 use std::any::Any;
 use std::sync::Arc;
 
@@ -20,6 +21,9 @@ pub struct ProtocolType {
     pub(crate) append: Option<&'static str>,
     pub(crate) former_behaviours: &'static [FormerBehaviour],
     pub(crate) uses_salt: bool,
+    pub(crate) members: Option<MemberKeys>,
+    pub(crate) complete_config: fn(&mut Map<String, Value>, u32),
+    pub(crate) derive_config: Derive,
     /// See [`Protocol::IS_EXTERNAL`].
     pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
@@ -49,6 +53,15 @@ impl ProtocolType {
                 append: N::APPEND,
                 former_behaviours: N::FORMER_BEHAVIOURS,
                 uses_salt: N::USES_SALT,
+                members: N::MEMBERS,
+                complete_config: N::complete_config,
+                derive_config: |config, change, nodes| {
+                    let config: &N::Config = config.downcast_ref().expect("the configuration of this protocol");
+                    let changed = crate::variants::with_change(serde_json::to_value(config), change)?;
+                    let config: N::Config = read(&changed).map_err(|error| error.to_string())?;
+                    N::check_config(&config, nodes).map_err(|(_, why)| why)?;
+                    Ok(Box::new(config))
+                },
                 is_external: N::IS_EXTERNAL,
                 safe_only_in_time: N::SAFE_ONLY_IN_TIME,
                 node_options: N::NODE_OPTIONS,

@@ -1,12 +1,12 @@
-//! Reads the operations of the fault `request`.
+//! Reads the operations of the faults `request`, `join` and `leave`.
 
 use crate::protocol::ProtocolType;
 use crate::{Problem, ScenarioFile};
-use splitbrain_core::node::{Harness, SortedMap};
+use splitbrain_core::node::{Harness, NodeId, SortedMap};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::erased::GuestOp;
-use splitbrain_engine::faults::declared::Kind;
+use splitbrain_engine::faults::declared::{Fault, Kind, Target};
 
 /// Returns the valid operations by the index of their fault.
 pub(crate) fn parse(
@@ -17,14 +17,34 @@ pub(crate) fn parse(
 ) -> SortedMap<usize, GuestOp> {
     let mut ops = SortedMap::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        let Kind::Request(request) = &fault.kind else { continue };
-        let parsed = catch_panic(|| parse_op(protocol, harness, request.op.trim()));
+        let (key, parsed) = match &fault.kind {
+            Kind::Request(request) => ("request.op", catch_panic(|| parse_op(protocol, harness, request.op.trim()))),
+            Kind::Join(_) | Kind::Leave(_) if harness.administrator.is_none() => {
+                (fault.kind.word(), catch_panic(|| parse_change(protocol, file, fault)))
+            }
+            _ => continue,
+        };
         match parsed.unwrap_or_else(|panic| Err(panic.of_others().to_string())) {
             Ok(op) => _ = ops.insert(place, op),
-            Err(why) => found.push(Problem::at(format!("faults[{place}].request.op"), why)),
+            Err(why) => found.push(Problem::at(format!("faults[{place}].{key}"), why)),
         }
     }
     ops
+}
+
+/// Returns the request for each node that a `join` or a `leave` can hit.
+fn parse_change(protocol: &ProtocolType, file: &ScenarioFile, fault: &Fault) -> Result<GuestOp, String> {
+    let (verb, named) = (fault.kind.word(), fault.target.as_ref().map_or(&[][..], Target::named));
+    let nodes = if named.is_empty() { NodeId::all(file.nodes).collect() } else { named.to_vec() };
+    let op = |node: NodeId| Some((node, (protocol.parse_request)(&format!("{verb} {node}")).ok()?));
+
+    let Some(ops) = nodes.into_iter().map(op).collect() else {
+        let instead = fault.sentence().replacen(verb, if verb == "join" { "restart" } else { "crash" }, 1);
+        return Err(format!("the members of `{}` never change; the nearest fault is `{instead}`", file.protocol));
+    };
+    let single = || format!("; a client requests each change, so write `{verb} n{} at 1s` for each", file.nodes);
+    fault.check_request().map_err(|(_, why)| why.split(':').next().unwrap_or_default().to_owned() + &single())?;
+    Ok(GuestOp::OfTarget(ops))
 }
 
 fn parse_op(protocol: &ProtocolType, harness: &Harness, text: &str) -> Result<GuestOp, String> {
@@ -42,10 +62,7 @@ fn parse_op(protocol: &ProtocolType, harness: &Harness, text: &str) -> Result<Gu
     }
     let name = text.split_whitespace().next().unwrap_or_default();
     if ["join", "leave"].contains(&name) && !kinds.contains(&name) {
-        return Err(format!(
-            "only clients of `hash-ring` can make a node {name}. `raft`, `multi-paxos` and `hash-table` take `{name}` \
-             from a scenario file, with one time in `at` if there are several, or else the fault `members n1,n2,n4`"
-        ));
+        return Err(format!("`{name}` is no operation of this protocol: write a fault such as `{text} at 1s`"));
     }
     match harness.abilities.operations {
         Some(allowed) if !allowed.scripted.contains(&name) => Err(unknown("operation", name, allowed.scripted)),

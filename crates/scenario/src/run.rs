@@ -281,6 +281,7 @@ impl Prepared {
         blueprint.read_back = self.scenario.file.run.read_back;
         blueprint.cut_off = self.scenario.file.run.cut_off;
         blueprint.harness = self.harness();
+        blueprint.first_members = crate::resolve::members::first_members(&self.scenario.file, self.protocol());
         blueprint.script = self.script.clone();
         blueprint.guest_ops = self.guest_ops.clone();
         blueprint.disk_groups = self.disk_groups(blueprint.surroundings.salt);

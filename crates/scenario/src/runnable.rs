@@ -220,6 +220,7 @@ impl Runnable for Prepared {
             .chain(self.equal_timeouts())
             .chain(crate::regions::warnings(&self.scenario.file))
             .chain(self.declared.file.warning_of_rare_failures())
+            .chain(self.remarks())
             .chain(self.warning_of_migration())
             .collect()
     }

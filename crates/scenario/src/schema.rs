@@ -49,7 +49,7 @@ pub fn of_scenarios(protocols: &[ProtocolWords<'_>]) -> Value {
         let name = protocol.name;
         let mut then = words(protocol);
         if let Some(mut config) = protocol.config.clone() {
-            crate::load::synonyms::add_to_schema(name, &mut config);
+            crate::resolve::programs::add_to_schema(&mut config);
 
             // All definitions share one section, so those of a configuration get the name of the protocol as a prefix.
             if let Some(Value::Object(parts)) = config.as_object_mut().and_then(|config| config.remove("$defs")) {

@@ -47,6 +47,7 @@ fn parse_line(protocol: &ProtocolType, file: &ScenarioFile, line: &str) -> Resul
 
 fn operations_before(file: &ScenarioFile, time: Nanos) -> u64 {
     let times = file.workload.script.iter().flatten().filter_map(|line| line.split_whitespace().next()?.parse().ok());
-    let requests = file.faults.iter().filter(|fault| matches!(fault.kind, Kind::Request(_)));
+    let requests =
+        file.faults.iter().filter(|fault| matches!(fault.kind, Kind::Request(_) | Kind::Join(_) | Kind::Leave(_)));
     (times.filter(|other: &Nanos| *other < time).count() + requests.count()) as u64
 }

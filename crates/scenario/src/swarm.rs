@@ -8,7 +8,7 @@ mod conditions;
 mod scale;
 
 use crate::{
-    Finished, Parting, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seeded, apply_override, apply_value,
+    Finished, Parting, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
 };
 use conditions::network;
 use scale::Scale;
@@ -70,11 +70,9 @@ impl Swarm {
 
     fn sharing(scenario: Scenario, choices: Arc<Choices>, prepare: Arc<Prepare>) -> Result<Self, ScenarioError> {
         let plain = prepare(scenario.clone())?;
-        let scenario = with_nodes_for_roles(scenario, plain.scenario())?;
         for (path, values) in &scenario.file.swarm {
             // A single value may need others. But if none fits, the path or the values are wrong.
-            let fits =
-                |value: &Value| prepare(scenario.with_file(with(&scenario, path, value)?).map_err(why)?).map_err(why);
+            let fits = |value: &Value| prepare(with(&scenario, path, value)?).map_err(why);
             let wrong: Vec<String> = values.iter().map_while(|value| fits(value).err()).collect();
             if let Some(why) = wrong.first().filter(|_| wrong.len() == values.len()) {
                 return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
@@ -199,7 +197,9 @@ impl Swarm {
                 features.push(feature.name);
             }
         }
-        let mut scenario = self.scenario.file.to_json().ok()?;
+        // Every key of the workload is stated here, so the variant gets the demanding one.
+        let mut scenario = self.scenario.to_json();
+        scenario["workload"].as_object_mut()?.remove("once");
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         let scale = self.scale;
         if scale.varies_cluster {
@@ -226,8 +226,7 @@ impl Swarm {
         }
         for (path, values) in &self.scenario.file.swarm {
             let value = &values[draws.of(path).below(values.len() as u64) as usize];
-            apply_value(&mut scenario, path, value.clone()).ok()?;
-            self.scenario.spell_out(&mut scenario);
+            set_value(&mut scenario, path, value.clone()).ok()?;
         }
         let mut overrides = self.scenario.overrides.clone();
 
@@ -235,18 +234,17 @@ impl Swarm {
         let draws_faults = self.scenario.file.swarm.keys().any(|path| path.starts_with("faults"));
         for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")).chain(further) {
             apply_override(&mut scenario, change).ok()?;
-            self.scenario.spell_out(&mut scenario);
         }
         // This follows the overrides, because a hunt selects each plan with an override that clears the faults.
         if let Some(Value::Array(more)) = more_faults {
             scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);
         }
-        let mut file = ScenarioFile::from_json(&scenario).ok()?;
+        let mut variant = self.scenario.with_document(scenario);
+        let file = &mut variant.file;
         overrides.extend_from_slice(further);
         file.expect = file.expect.of_swarm(&overrides);
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
-        let mut variant = self.scenario.with_file(file).ok()?;
         (variant.drawn, variant.overrides) = (Some(features), overrides);
         (self.prepare)(variant).ok()
     }
@@ -315,20 +313,10 @@ fn allows(feature: &Feature, keys: &[&str]) -> bool {
 }
 
 /// Returns a copy of a scenario with another value at a path.
-fn with(scenario: &Scenario, path: &str, value: &Value) -> Result<ScenarioFile, String> {
-    let mut changed = scenario.file.to_json().map_err(|error| error.to_string())?;
-    apply_value(&mut changed, path, value.clone())?;
-    scenario.spell_out(&mut changed);
-    ScenarioFile::from_json(&changed).map_err(|error| error.to_string())
-}
-
-/// Takes the declared faults from the prepared scenario, in which nodes have replaced the roles.
-fn with_nodes_for_roles(scenario: Scenario, prepared: &Scenario) -> Result<Scenario, ScenarioError> {
-    if !scenario.needs_roles() {
-        return Ok(scenario);
-    }
-    let faults = prepared.file.faults[..scenario.file.faults.len()].to_vec();
-    prepared.with_file(ScenarioFile { faults, ..scenario.file })
+fn with(scenario: &Scenario, path: &str, value: &Value) -> Result<Scenario, String> {
+    let mut changed = scenario.to_json();
+    set_value(&mut changed, path, value.clone())?;
+    Ok(scenario.with_document(changed))
 }
 
 /// Returns the first problem of a scenario.

@@ -1,10 +1,14 @@
 //! Finds the options that a scenario sets although its configuration does not use them.
 
+use crate::resolve::repairs;
 use crate::{Prepared, Scenario, full_path};
 use serde_json::Value;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::faults::declared::{Kind, Unsynced};
+
+/// Further remarks would repeat these.
+const REMARKS_MAX: usize = 5;
 
 impl Prepared {
     /// Returns a warning for each unused option with a value other than its default. A resolved scenario contains all
@@ -51,6 +55,14 @@ impl Prepared {
             warnings.extend(self.unused_fates(abilities.keeps_all_writes));
         }
         warnings
+    }
+
+    /// Says which reading runs, for the faults that have two.
+    pub(crate) fn remarks(&self) -> Vec<String> {
+        let Scenario { file, remarks, is_variant, .. } = &self.declared;
+        let of_repairs = (!is_variant && !file.is_generated()).then(|| repairs::remarks(file, &self.network));
+        let all = remarks.iter().cloned().chain(of_repairs.into_iter().flatten()).take(REMARKS_MAX);
+        all.map(|remark| self.about_key(&remark.key, &remark.message)).collect()
     }
 
     /// Finds the crashes that ask for a state which the files of programs do not get.

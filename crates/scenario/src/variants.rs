@@ -3,6 +3,7 @@
 use crate::load::section_with;
 use crate::mixed::{Mixed, rules_of};
 use crate::protocol::Configured;
+use crate::resolve::members::changes_members;
 use crate::{Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_engine::erased::Variants;
@@ -37,17 +38,18 @@ pub(crate) fn with_variants(
     }
 
     let file = &scenario.file;
-    let may_want_members =
-        file.schedule.is_some() || file.faults.iter().any(|fault| matches!(fault.kind, Kind::Members(_)));
+    let has_changes = file.faults.iter().any(changes_members);
+    let may_want_members = file.schedule.is_some() || has_changes;
     let administrator = may_want_members.then(|| common.harness(file.nodes).administrator).flatten();
     let changes = changes(file, administrator);
-    if changes.is_empty() && file.node_config.is_empty() {
+    let derive = administrator.filter(|_| has_changes).map(|_| (common.protocol().derive_config, file.nodes));
+    if changes.is_empty() && file.node_config.is_empty() && derive.is_none() {
         return Some(common);
     }
     let values = vec![(file.config.clone(), common.to_json().ok()?)];
     let mut found = Found { scenario, configs: vec![common], values, problems, wishes: None };
 
-    let mut variants = Variants::default();
+    let mut variants = Variants { derive, ..Variants::default() };
     for (node, change) in &file.node_config {
         let key = format!("node_config.{node}");
         if node.index() >= file.nodes as usize {
@@ -157,6 +159,14 @@ impl Found<'_> {
         let checked = config.check_config(nodes).and_then(|()| check_programs(config, self.scenario));
         checked.map_err(|(key, why)| (key.to_owned(), why))
     }
+}
+
+/// Returns a configuration with a change, which is an object in JSON.
+pub(crate) fn with_change(config: serde_json::Result<Value>, change: &str) -> Result<Value, String> {
+    let mut config = config.map_err(|error| error.to_string())?;
+    let change = serde_json::from_str(change).map_err(|error| error.to_string())?;
+    config.as_object_mut().into_iter().for_each(|keys| merge(keys, &change));
+    Ok(config)
 }
 
 /// Replaces the values of some keys. Objects keep the keys that the change does not have.

@@ -101,6 +101,9 @@ impl Verdict {
         let met = match (Self::on_ending(&summary.ending, expect), expected) {
             (Ok(met), _) => met,
             // The scenario expects a broken limit, so no invariant has to be violated.
+            (Err(_), Some(_)) if let Ending::Stalled(reasons) = &summary.ending => {
+                return Verdict::new(VerdictKind::Stalled, reasons.iter().cloned());
+            }
             (Err(verdict), Some((key, why))) if verdict.unmet == Some("violates") => {
                 Some(format!("{key} was broken, as expected: {why}"))
             }
@@ -111,7 +114,7 @@ impl Verdict {
                 return verdict;
             }
         };
-        if let (Some((key, why)), None) = (broken.first(), expected) {
+        if let Some((key, why)) = broken.iter().find(|(key, _)| expect.violates.as_deref() != Some(key)) {
             return Verdict::unmet(key, [why.clone()]);
         }
         let unreached = vacuous::unreached(summary, expect);

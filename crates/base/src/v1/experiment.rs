@@ -31,6 +31,7 @@ pub struct Experiment {
     entries: Vec<splitbrain_registry::Entry>,
     /// The file with the keys that were added after the release.
     whole_file: inner::ExperimentFile,
+    additions: Vec<String>,
 }
 
 /// A point of the chart: a scenario that is run from every seed.
@@ -70,6 +71,7 @@ impl Experiment {
             points: inner.points.into_iter().map(Point::from_inner).collect(),
             below: inner.below.map(|below| Box::new(Experiment::from_inner(*below))),
             entries: inner.entries,
+            additions: inner.additions,
         }
     }
 
@@ -83,6 +85,7 @@ impl Experiment {
             points: self.points.iter().map(Point::to_inner).collect(),
             below: self.below.as_ref().map(|below| Box::new(Experiment::to_inner(below))),
             entries: self.entries.clone(),
+            additions: self.additions.clone(),
         }
     }
 

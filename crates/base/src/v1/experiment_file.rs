@@ -126,6 +126,7 @@ impl Released for ExperimentFile {
             rate: None,
             deadline: None,
             operation: None,
+            is_below_theory: false,
         }
     }
 }
@@ -140,6 +141,7 @@ impl ExperimentFile {
         }
         file.at_most.clone_from(&whole.at_most);
         file.at_least.clone_from(&whole.at_least);
+        file.is_below_theory = whole.is_below_theory;
         file.rate = whole.rate;
         file.deadline = whole.deadline;
         file.operation.clone_from(&whole.operation);

@@ -21,6 +21,7 @@ pub mod former_names;
 pub mod hunt;
 pub mod metric;
 pub mod network;
+pub mod overrides;
 pub mod plan;
 pub mod profile;
 pub mod recording;

@@ -158,7 +158,7 @@ impl Draws {
     }
 
     /// Draws all occurrences that are known before the run, in chronological order. Occurrences at the same time are
-    /// ordered by the keys of their faults, so the order of the faults in the file does not matter.
+    /// in the order of their faults.
     pub fn ahead(&mut self, faults: &[Fault]) -> Vec<Planned> {
         self.0.ahead(&all_to_inner(faults)).into_iter().map(Planned::of).collect()
     }
@@ -174,8 +174,8 @@ impl Draws {
         self.0.key(place)
     }
 
-    /// Puts reactions of faults into an order that does not depend on the order of the faults in the file. The sort is
-    /// stable, so a fault that reacts twice does so in the order of its facts.
+    /// Puts reactions of faults into the order of the faults. The sort is stable, so a fault that reacts twice does so
+    /// in the order of its facts.
     pub fn sort_reactions(&self, reactions: &mut [(usize, NodeId)]) {
         self.0.sort_reactions(reactions)
     }

@@ -6,8 +6,15 @@ use splitbrain_experiment::Experiment;
 use splitbrain_report::measured::field;
 use std::path::Path;
 
-/// Writes one file for each point and seed, and `runs.csv`, whose first columns are those of the chart's CSV.
+/// Writes one file for each point and seed, and `runs.csv`, whose first columns are those of the chart's CSV. A plot
+/// with scenarios of its own gets the folder `plot-N`.
 pub(super) fn write(experiment: &Experiment, folder: &Path) -> Result<(), Failure> {
+    write_plot(experiment, folder)?;
+    let mut others = (1..).zip(experiment.plots()).filter(|(_, plot)| !plot.shares_runs_with(experiment));
+    others.try_for_each(|(number, plot): (u32, _)| write_plot(plot, &folder.join(format!("plot-{number}"))))
+}
+
+fn write_plot(experiment: &Experiment, folder: &Path) -> Result<(), Failure> {
     let mut index = "name,x,y,seed,file\n".to_owned();
     for (number, point) in (1..).zip(&experiment.points) {
         let place = [&experiment.file.series[point.series].name, &experiment.xs[point.x].1, &experiment.ys[point.y].1];

@@ -53,4 +53,9 @@ pub struct Harness {
     /// The key of `config` whose `sets` the fault `members` replaces, if this configuration has an administrator.
     #[doc(hidden)]
     pub administrator: Option<&'static str>,
+    /// The default workload, unless it is the demanding one.
+    #[doc(hidden)]
+    pub plain_workload: Option<super::workload::PlainWorkload>,
+    #[doc(hidden)]
+    pub measure_needs: &'static [super::workload::MeasureNeeds],
 }

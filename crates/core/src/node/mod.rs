@@ -35,6 +35,7 @@ pub mod input;
 #[doc(hidden)]
 pub mod inspection;
 mod leaders;
+mod membership;
 #[doc(hidden)]
 pub mod monitor;
 #[doc(hidden)]
@@ -54,6 +55,8 @@ mod shadow;
 mod sorted;
 mod time;
 mod traits;
+#[doc(hidden)]
+pub mod workload;
 
 #[doc(hidden)]
 pub use amount::{BadAmount, scaled, split_amount};
@@ -73,6 +76,7 @@ pub use id::{
     ClientId, NodeId, RequestId, debug_is_display, debug_is_inner, deserialised_from_text, serialised_as_text,
 };
 pub use leaders::Leaders;
+pub use membership::MemberKeys;
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};

@@ -1,6 +1,8 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Feature, FormerBehaviour, Harness, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated};
+use crate::node::{
+    BugCount, Feature, FormerBehaviour, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated,
+};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -161,6 +163,10 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// The reason why the protocol has no exhaustive search, if it has none.
     const NOT_EXPLORED: Option<&'static str> = None;
 
+    /// The keys of the configuration that the faults `join` and `leave` need. With `None`, the default, these faults
+    /// work only if the family has such operations, and all nodes begin as the configuration says.
+    const MEMBERS: Option<MemberKeys> = None;
+
     /// The behaviours that stored schedules may need, with the latest one first.
     #[doc(hidden)]
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[];
@@ -174,6 +180,12 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     fn salted_disk_groups(config: &Self::Config, nodes: u32, salt: u64) -> Vec<Need> {
         let _ = salt;
         Self::disk_groups(config, nodes)
+    }
+
+    /// Completes the keys of `config` before they are read, with defaults that depend on the size of the cluster.
+    #[doc(hidden)]
+    fn complete_config(config: &mut serde_json::Map<String, serde_json::Value>, nodes: u32) {
+        let _ = (config, nodes);
     }
 
     /// Returns the optional parts of the protocol, which `--swarm` and `hunt` combine at random.
@@ -193,7 +205,7 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// Checks the configuration for a cluster of `nodes` nodes.
     ///
     /// # Errors
-    /// Returns the invalid key in `config` and a sentence that names the value found and the values allowed.
+    /// Returns the invalid key in `config`, or `nodes`, and a sentence that names the value found and the values allowed.
     fn check_config(config: &Self::Config, nodes: u32) -> Result<(), (&'static str, String)>;
 
     /// Replaces [`Node::configuration`] if it differs between nodes. Leave out what the checks would take for the

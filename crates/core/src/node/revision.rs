@@ -16,6 +16,8 @@ pub enum Revision {
     Third,
     /// The behaviour of the release cb24a9e2.
     Fourth,
+    /// The behaviour of the release 39550568.
+    Fifth,
     /// The behaviour of this version.
     Current,
 }

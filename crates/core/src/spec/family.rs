@@ -170,6 +170,9 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     const FACTS: &'static [FactShape];
     /// The names of the operations that a workload can mix. [`Generator::draw`] receives an index into this list.
     const OPERATIONS: &'static [&'static str];
+    /// The same list, followed by the operations that occur only if a mix names them.
+    #[doc(hidden)]
+    const ALL_OPERATIONS: &'static [&'static str] = Self::OPERATIONS;
     /// The names of the operations that no node can complete alone, whatever it knows. They must appear in
     /// [`FamilySpec::OPERATIONS`].
     ///

@@ -12,6 +12,7 @@ pub struct Outline {
     pub invariants: &'static [Invariant],
     pub facts: &'static [FactShape],
     pub operations: &'static [&'static str],
+    pub all_operations: &'static [&'static str],
     pub proving: &'static [&'static str],
     pub probing: &'static [&'static str],
     pub retries: bool,
@@ -33,7 +34,7 @@ impl Outline {
     #[must_use]
     pub fn with_workload(self, harness: &Harness) -> Outline {
         let Some(Operations { mixed, proving, .. }) = harness.abilities.operations else { return self };
-        Outline { operations: mixed, proving, probing: proving, ..self }
+        Outline { operations: mixed, all_operations: mixed, proving, probing: proving, ..self }
     }
 
     pub const fn of<F: FamilySpec>() -> &'static Outline {
@@ -44,6 +45,7 @@ impl Outline {
                 invariants: F::INVARIANTS,
                 facts: F::FACTS,
                 operations: F::OPERATIONS,
+                all_operations: F::ALL_OPERATIONS,
                 proving: F::PROVING,
                 probing: F::PROBING,
                 retries: F::RETRIES,

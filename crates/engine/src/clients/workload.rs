@@ -102,6 +102,8 @@ pub(crate) struct Clients {
     script: Option<Vec<TimedOp>>,
     /// The operations of the guests that have not come, by the index of their fault.
     pub guest_ops: SortedMap<usize, GuestOp>,
+    /// The occurrences of faults for which clients with a single operation go on, because they have had no effect yet.
+    pub untested: Vec<usize>,
     /// The operations that have ended.
     rows: Vec<Request>,
     /// The latest result that referred only to nodes that were down.
@@ -134,12 +136,20 @@ impl Clients {
     pub fn new(
         family: &Outline,
         operations: Rc<dyn Operations>,
-        config: WorkloadConfig,
+        mut config: WorkloadConfig,
         nodes: u32,
         seed: u64,
         draws: Draws,
     ) -> Self {
-        let client = |number| Client::new(number, seed, nodes, number < config.bound);
+        config.once &= !config.is_open() && config.script.is_none();
+        if config.once {
+            config.operations = config.clients.into();
+        }
+        let client = |number| {
+            let mut client = Client::new(number, seed, nodes, number < config.bound || config.once);
+            client.bound = number < config.bound;
+            client
+        };
         let weight = |name: &&str| match config.mix.get(*name) {
             Some(weight) => u64::from(*weight),
             None => u64::from(config.mix.is_empty()),
@@ -177,6 +187,7 @@ impl Clients {
             repeats_reads: true,
             script: None,
             guest_ops: SortedMap::new(),
+            untested: Vec::new(),
             rows: Vec::with_capacity(room),
             dead_end: None,
             used_up: None,
@@ -214,7 +225,8 @@ impl Clients {
             return self.begin_read(id, now);
         }
         let client = &mut self.clients[id.index()];
-        client.rests = self.faults_ended.is_none() && self.count.begun >= self.config.operations;
+        let is_used_up = self.count.begun >= self.config.operations && self.untested.is_empty();
+        client.rests = self.faults_ended.is_none() && is_used_up;
         if client.open.is_some() || client.fresh_done || client.rests {
             return ClientAction::Rest;
         }

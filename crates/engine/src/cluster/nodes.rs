@@ -75,6 +75,8 @@ pub(crate) trait Nodes {
     fn configure(&mut self, id: NodeId, change: &str, cluster: &mut Cluster) -> bool;
     /// Returns whether that would give the node other settings than it has.
     fn would_change(&self, id: NodeId, change: &str) -> bool;
+    /// Says why the protocol does not accept a change of its configuration.
+    fn check_change(&mut self, change: &str) -> Result<(), String>;
     /// Returns how often planted bugs have acted so far.
     fn bugs_acted(&self) -> u64;
     /// Forgets the effects of a handler that has panicked.

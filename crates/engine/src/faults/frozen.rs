@@ -31,8 +31,14 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
             windows.iter().map(isolation).collect()
         }
         // These stay one fault. A failpoint strikes only one of its nodes, and `heal` of all nodes includes clients.
-        Action::Arm(_) | Action::Restart | Action::Resume | Action::Heal(_) | Action::Plant(_) if nodes.len() > 1 => {
+        Action::Arm(_) | Action::Restart { .. } | Action::Resume | Action::Heal(_) | Action::Plant(_)
+            if nodes.len() > 1 =>
+        {
             vec![fault]
+        }
+        Action::Members => vec![fault],
+        Action::Join | Action::Leave if let Ok(target) = Target::of_nodes(nodes.to_vec()) => {
+            vec![Fault { target: Some(target), ..fault }]
         }
         _ if nodes.is_empty() => vec![fault],
         _ => nodes.iter().map(|node| Fault { target: Some(Target::Node(*node)), ..fault.clone() }).collect(),

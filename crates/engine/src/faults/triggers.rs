@@ -1,6 +1,7 @@
 //! Patterns of facts that faults or expectations wait for, with the number of matches so far.
 
-use crate::faults::declared::Fault;
+use crate::faults::declared::{Fault, Target};
+use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::family::FactShape;
 use splitbrain_core::spec::pattern::{Pattern, ToJson};
 
@@ -10,6 +11,8 @@ pub(crate) struct Watches {
     /// For each kind of fact, the indices of its patterns.
     by_kind: Vec<Vec<usize>>,
     patterns: Vec<Pattern>,
+    /// The nodes whose facts count, for the patterns that have such a limit.
+    emitters: Vec<Option<Target>>,
     seen: Vec<u64>,
     reached_at_start: Vec<bool>,
 }
@@ -23,7 +26,7 @@ impl Watches {
                 by_kind[kind].push(place);
             }
         }
-        Watches { by_kind, seen: vec![0; patterns.len()], reached_at_start: Vec::new(), patterns }
+        Watches { by_kind, seen: vec![0; patterns.len()], reached_at_start: Vec::new(), emitters: Vec::new(), patterns }
     }
 
     /// Returns whether any pattern is about this kind of fact.
@@ -33,9 +36,10 @@ impl Watches {
     }
 
     /// Registers a fact. Calls `matches` with the index and the new count of each pattern that matches.
-    pub fn see(&mut self, kind: usize, fact: &dyn ToJson, mut matches: impl FnMut(usize, u64)) {
+    pub fn see(&mut self, node: NodeId, kind: usize, fact: &dyn ToJson, mut matches: impl FnMut(usize, u64)) {
         for place in &self.by_kind[kind] {
-            if self.patterns[*place].matches_fields_of(fact) {
+            let counts = self.emitters.get(*place).and_then(Option::as_ref).is_none_or(|by| by.named().contains(&node));
+            if counts && self.patterns[*place].matches_fields_of(fact) {
                 self.seen[*place] += 1;
                 matches(*place, self.seen[*place]);
             }
@@ -95,7 +99,8 @@ impl Triggers {
             let (pattern, again) = declared.timing.reacts_to()?;
             Some((pattern.clone(), Due { fault, times: pattern.times, again }))
         });
-        let (patterns, due) = reacting.unzip();
-        Triggers { watches: Watches::new(facts, patterns), due }
+        let (patterns, due): (_, Vec<Due>) = reacting.unzip();
+        let emitters = due.iter().map(|due| faults[due.fault].timing.by.filter(|by| *by != Target::All)).collect();
+        Triggers { watches: Watches { emitters, ..Watches::new(facts, patterns) }, due }
     }
 }

@@ -54,6 +54,11 @@ impl<E> Holds<E> {
         self.waiting.drain(..).map(|(_, event)| event).collect()
     }
 
+    /// Returns the held links.
+    pub fn links(&self) -> &[Cut] {
+        &self.links
+    }
+
     /// Returns whether any link of this node is held.
     pub fn touches(&self, node: NodeId) -> bool {
         self.links.iter().any(|link| link.sides.touch(node))

@@ -69,6 +69,21 @@ pub struct ModelChange {
 }
 
 impl ModelChange {
+    /// Returns the change without the properties that another one sets.
+    pub(crate) fn without(self, other: &ModelChange) -> ModelChange {
+        ModelChange {
+            latency: self.latency.filter(|_| other.latency.is_none()),
+            loss: self.loss.filter(|_| other.loss.is_none()),
+            duplication: self.duplication.filter(|_| other.duplication.is_none()),
+            corruption: self.corruption.filter(|_| other.corruption.is_none()),
+            order: self.order.filter(|_| other.order.is_none()),
+            bandwidth: self.bandwidth.filter(|_| other.bandwidth.is_none()),
+            queue: self.queue.filter(|_| other.queue.is_none()),
+            straggle: self.straggle.filter(|_| other.straggle.is_none()),
+            replay: self.replay.filter(|_| other.replay.is_none()),
+        }
+    }
+
     /// Combines two changes of one link. Where both change a property, the harsher value applies.
     pub(crate) fn harsher(self, other: &ModelChange) -> ModelChange {
         fn most<T: Clone, K: Ord>(one: Option<T>, other: &Option<T>, harshness: fn(&T) -> K) -> Option<T> {

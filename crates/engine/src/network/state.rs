@@ -1,5 +1,6 @@
 //! The state of the network between the nodes: its properties, cut and changed links, and message counters.
 
+use crate::faults::plan::Ends;
 use crate::network::links::{Fate, Gone, Links};
 use crate::network::model::{LinkModel, ModelChange, NetworkModel};
 use crate::network::sides::Sides;
@@ -52,6 +53,15 @@ impl Cut {
     }
 }
 
+/// A new change of links. [`Changed`] explains the fields.
+pub(crate) struct LinkEdit {
+    pub by: usize,
+    pub fault: usize,
+    pub links: Option<Vec<Ends>>,
+    pub kinds: Vec<String>,
+    pub replaces: Vec<usize>,
+}
+
 /// Links whose properties a fault has changed.
 struct Changed {
     /// The occurrence that changed the links.
@@ -62,6 +72,8 @@ struct Changed {
     sides: Option<Vec<Sides>>,
     /// The affected kinds of messages. Empty for all kinds.
     kinds: Vec<String>,
+    /// The earlier occurrences whose values it replaces on its links, even if they are harsher.
+    replaces: Vec<usize>,
     /// Whether the message that is being sent has one of these kinds.
     is_selected: bool,
     /// Whether the change has affected a message so far.
@@ -264,13 +276,18 @@ impl Network {
     /// Returns the properties of a link with all its changes, except for those of one occurrence.
     fn changed_link(&self, from: NodeId, to: NodeId, except: Option<usize>) -> LinkModel {
         let concerning = self.changed.iter().filter(|changed| Some(changed.by) != except && changed.concerns(from, to));
-        let changes = concerning.map(|changed| &self.model.changes[changed.fault]);
-
         let base = self.model.link(from, to);
-        match self.latest_wins {
-            true => changes.fold(base.clone(), |link, change| link.with(change)),
-            false => base.with(&changes.fold(ModelChange::default(), ModelChange::harsher)),
+        let change_of = |changed: &Changed| &self.model.changes[changed.fault];
+        if self.latest_wins {
+            return concerning.fold(base.clone(), |link, changed| link.with(change_of(changed)));
         }
+
+        let mut all = ModelChange::default();
+        for changed in concerning.clone() {
+            let later = concerning.clone().filter(|later| later.replaces.contains(&changed.by));
+            all = all.harsher(&later.fold(change_of(changed).clone(), |left, later| left.without(change_of(later))));
+        }
+        base.with(&all)
     }
 
     /// Returns whether a message cannot pass because the link is cut. Marks the partitions that cut it as effective.
@@ -345,18 +362,19 @@ impl Network {
         healed
     }
 
-    /// Changes the properties of some directed links, or of all links.
-    pub fn change(
-        &mut self,
-        by: usize,
-        fault: usize,
-        sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
-        kinds: Vec<String>,
-    ) {
-        let sides = sides.map(|sides| sides.iter().map(|(from, to)| Sides::new(from, to)).collect());
+    /// Makes a change of links.
+    pub fn change(&mut self, LinkEdit { by, fault, links, kinds, replaces }: LinkEdit) {
+        let sides = links.map(|links| links.iter().map(|(from, to)| Sides::new(from, to)).collect());
         let alone = (self.model.models.len() == 1).then(|| self.model.models[0].with(&self.model.changes[fault]));
-        self.changed.push(Changed { by, fault, sides, kinds, is_selected: true, effective: false, alone });
+        self.changed.push(Changed { by, fault, sides, kinds, replaces, is_selected: true, effective: false, alone });
         self.look_whether_quiet();
+    }
+
+    /// Limits the change that occurrence `by` has made to these links.
+    pub fn narrow(&mut self, by: usize, links: &[Ends]) {
+        for changed in self.changed.iter_mut().filter(|changed| changed.by == by) {
+            changed.sides = Some(links.iter().map(|(from, to)| Sides::new(from, to)).collect());
+        }
     }
 
     /// Reverts the changes that occurrence `by` has made.

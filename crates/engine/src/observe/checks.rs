@@ -172,8 +172,8 @@ impl Judge {
     }
 
     fn match_fact(&mut self, node: NodeId, kind: usize, fact: &dyn ToJson) {
-        self.watches.see(kind, fact, |_, _| {});
-        self.triggers.watches.see(kind, fact, |place, times| {
+        self.watches.see(node, kind, fact, |_, _| {});
+        self.triggers.watches.see(node, kind, fact, |place, times| {
             if let Some(fault) = self.triggers.due[place].on(times) {
                 self.tripped.push((fault, node));
             }

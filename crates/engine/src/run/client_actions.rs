@@ -32,6 +32,13 @@ impl TimedRun<'_> {
         self.await_arrival();
     }
 
+    /// Gives a fault something to disturb, if the clients have performed their single operations.
+    pub fn resume_clients(&mut self, by: usize) {
+        for id in self.clients.resume(by) {
+            self.perform(id, ClientAction::BeginAt(self.cluster.now));
+        }
+    }
+
     fn await_arrival(&mut self) {
         if let Some(at) = self.clients.next_arrival(self.cluster.now) {
             self.transport.queue.push(at, Event::Arrival);

@@ -19,6 +19,7 @@ impl TimedRun<'_> {
         }
         let Some(nodes) = self.resolve(planned) else {
             self.faults[self.plan[planned].fault].deferred += 1;
+            self.targets.wait(planned);
             return self.transport.awaiting_leader.push(planned);
         };
 
@@ -36,7 +37,13 @@ impl TimedRun<'_> {
             return self.arm(planned, nodes, failpoint);
         }
 
-        if let Some(links) = action.links_mut() {
+        self.narrate_trigger(planned);
+        if let Action::Degrade(links) = &mut action {
+            links.iter_mut().for_each(|links| self.cut_clients(planned, links));
+            if self.end_replaced(planned, links, &nodes) {
+                return;
+            }
+        } else if let Some(links) = action.links_mut() {
             self.cut_clients(planned, links);
         }
         if length == Window::Forever {
@@ -52,6 +59,18 @@ impl TimedRun<'_> {
         self.apply(planned, action, &nodes);
         if !is_crash && let Window::For(length) = length {
             self.transport.queue.push(self.cluster.now + length, Event::End { planned });
+        }
+        if !self.setup.faults[fault].kind.is_repair() {
+            self.resume_clients(planned);
+        }
+    }
+
+    /// Names the node whose fact has triggered a fault that occurs once. It need not be the node that the fault hits.
+    fn narrate_trigger(&mut self, planned: usize) {
+        let fault = &self.setup.faults[self.plan[planned].fault];
+        if let (Some(fact), Some(emitter)) = (&fault.timing.when, self.plan[planned].emitter) {
+            let text = || format!("{emitter} has emitted {fact}, which triggers `{}`", fault.headline());
+            self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
         }
     }
 
@@ -70,13 +89,15 @@ impl TimedRun<'_> {
             Action::Hold(links) => self.hold(by, links, nodes),
             Action::Degrade(links) => self.degrade(by, links, nodes),
             Action::Order { order, lasts } => self.order_all(by, nodes, order, lasts),
-            Action::Restart => self.restart_early(by, nodes),
+            Action::Restart { only_down } => self.restart_or_reboot(by, nodes, only_down),
             Action::Resume => self.resume_early(by, nodes),
             Action::Heal(heal) => self.heal_early(by, nodes, heal),
             Action::Request => self.send_request(by, nodes),
             Action::Plant(bugs) => self.plant(by, nodes, &bugs),
             Action::Timeout => nodes.iter().for_each(|node| self.time_out(by, *node)),
             Action::Members => self.want_members(by, nodes),
+            Action::Join => self.join(by, nodes),
+            Action::Leave => self.leave(by, nodes),
             Action::Arm(_) => unreachable!("a failpoint waits for its call"),
         }
     }
@@ -183,6 +204,8 @@ impl TimedRun<'_> {
         let released = self.transport.holds.release(planned, |_| true);
         self.transport.redeliver(self.cluster.now, released);
         self.transport.network.unchange(planned);
+        self.degraded.retain(|degraded| degraded.by != planned);
+        self.clients.untested.retain(|by| *by != planned);
         self.heal_clients(planned);
         let ended = self.transport.active_faults.end(planned, |_| true);
         let nodes: Vec<NodeId> = ended.iter().map(|active| active.node).collect();
@@ -249,11 +272,13 @@ impl TimedRun<'_> {
             if let Some(planned) = self.draws.reacting(fault, declared, now, emitter) {
                 self.faults[fault].scheduled += 1;
                 self.transport.queue.push(planned.at, Event::Fault { planned: self.plan.len() });
+                self.targets.wait(self.plan.len());
                 self.plan.push(planned);
             }
         }
         self.transport.effective.append(&mut self.transport.network.effective);
         count_effective(&mut self.transport.effective, &mut self.plan, &mut self.faults);
+        self.clients.untested.retain(|by| !self.plan[*by].effective);
     }
 }
 

@@ -12,9 +12,8 @@ use splitbrain_core::node::NodeId;
 pub(crate) struct Lasting {
     /// The occurrences that affect links.
     pub occurrences: Vec<usize>,
-    /// Their links, and those among them that are not cut.
+    /// Their links.
     links: Vec<Ends>,
-    degraded: Vec<Ends>,
     /// The nodes around which they affect the links.
     targets: Vec<NodeId>,
     /// The nodes that have crashed for good.
@@ -52,9 +51,6 @@ impl Lasting {
 impl TimedRun<'_> {
     /// Registers an occurrence that never ends.
     pub fn make_lasting(&mut self, by: usize, mut action: Action, targets: &[NodeId]) {
-        if let Action::Degrade(Some(links)) = &action {
-            self.lasting.degraded.extend(links.clone().ends(self.members, targets));
-        }
         if let Some(links) = action.links_mut() {
             self.lasting.occurrences.push(by);
             self.lasting.links.extend(links.clone().ends(self.members, targets));
@@ -75,14 +71,15 @@ impl TimedRun<'_> {
         self.gone[node.index()] &= lasts || self.lasting.crashed.contains(&node);
     }
 
-    /// Forgets the cuts that would have lasted forever, but have been healed.
+    /// Forgets the faults of links that would have lasted forever, but have been healed.
     pub fn review_lasting_links(&mut self) {
-        let (cuts, lasting) = (self.transport.network.cuts(), &mut self.lasting);
-        let is_cut = |by: &usize| matches!(self.plan[*by].action, Action::Cut(_));
-        lasting.occurrences.retain(|by| !is_cut(by) || cuts.iter().any(|cut| cut.by == *by));
+        let cuts = self.transport.network.cuts().iter().map(|cut| (cut.by, vec![(cut.from.clone(), cut.to.clone())]));
+        let degraded = self.degraded.iter().map(|degraded| (degraded.by, degraded.links.clone().unwrap_or_default()));
+        let left: Vec<(usize, Vec<Ends>)> =
+            cuts.chain(degraded).filter(|(by, _)| self.lasting.occurrences.contains(by)).collect();
 
-        let left = cuts.iter().filter(|cut| lasting.occurrences.contains(&cut.by));
-        lasting.links = left.map(|cut| (cut.from.clone(), cut.to.clone())).chain(lasting.degraded.clone()).collect();
+        self.lasting.occurrences.retain(|by| left.iter().any(|(other, _)| other == by));
+        self.lasting.links = left.into_iter().flat_map(|(_, links)| links).collect();
     }
 
     /// Returns whether some nodes may be half working after the faults.

@@ -1,4 +1,4 @@
-//! Injects the faults of links: `partition`, `hold` and `degrade`.
+//! Injects the faults `partition` and `hold`, and tells the story of the faults of links.
 
 use crate::faults::declared::Kind;
 use crate::faults::plan::{Action, Links, links_around};
@@ -26,13 +26,6 @@ impl TimedRun<'_> {
         for (from, to) in links.ends(self.members, nodes) {
             self.transport.holds.hold(Cut::new(by, from, to));
         }
-    }
-
-    pub fn degrade(&mut self, by: usize, links: Option<Links>, nodes: &[NodeId]) {
-        let sides = links.map(|links| links.ends(self.members, nodes));
-        let fault = self.plan[by].fault;
-        let Kind::Degrade(degrade) = &self.setup.faults[fault].kind else { unreachable!("only it changes links") };
-        self.transport.network.change(by, fault, sides, degrade.messages.clone());
     }
 
     fn swizzle(&mut self, planned: usize, windows: &[(NodeId, Nanos, Nanos)]) {

@@ -6,7 +6,7 @@ use crate::run::event::Event;
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::external::{self, LongRequest};
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::node::{Harness, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::collections::BTreeSet;
 
@@ -14,6 +14,8 @@ use std::collections::BTreeSet;
 pub(crate) struct Machines {
     /// Whether the nodes are servers, which can ask for a quiet period.
     run_servers: bool,
+    /// Whether the nodes have processes, which can end while their machine runs.
+    pub have_processes: bool,
     /// No fault begins before this time.
     pub quiet_until: Nanos,
     /// The occurrences that a quiet period would end, and those that have ended early.
@@ -41,8 +43,9 @@ struct Ordered {
 }
 
 impl Machines {
-    pub fn new(run_servers: bool) -> Self {
-        Machines { run_servers, ..Machines::default() }
+    pub fn new(harness: &Harness) -> Self {
+        let have_processes = harness.runs_servers || harness.has_processes;
+        Machines { run_servers: harness.runs_servers, have_processes, ..Machines::default() }
     }
 
     pub fn begin(&mut self, planned: usize, length: Window) {
@@ -165,6 +168,9 @@ impl TimedRun<'_> {
         let until = self.machines.quiet_until;
         if timing.every.is_none() && timing.whenever.is_none() && until < self.setup.run_for {
             self.transport.queue.push(until, Event::Fault { planned });
+            self.targets.wait(planned);
+        } else {
+            self.targets.forget(planned);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Changes to a node: an empty disk, other settings, other planted bugs, and other wishes of its administrator.
+//! Changes to a node: an empty disk, other settings, and other planted bugs.
 
 use crate::faults::declared::{Kind, RestartDisk};
 use crate::run::timed::TimedRun;
@@ -42,27 +42,8 @@ impl TimedRun<'_> {
         }
     }
 
-    /// Tells every node which members the administrator wants, because any of them may come to lead.
-    pub fn want_members(&mut self, by: usize, members: &[NodeId]) {
-        let change = self.change_of_config(by);
-        let all = NodeId::all(self.setup.nodes);
-        let unaware: Vec<NodeId> = all.filter(|node| self.nodes.would_change(*node, &change)).collect();
-        if unaware.is_empty() {
-            return;
-        }
-
-        let names: Vec<String> = members.iter().map(NodeId::to_string).collect();
-        let text = format!("the administrator wants the members {{{}}}", names.join(","));
-        self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
-
-        for node in unaware {
-            self.nodes.configure(node, &change, &mut self.cluster);
-        }
-        self.transport.effective.push(by);
-    }
-
     fn change_of_config(&self, by: usize) -> String {
-        Value::Object(self.setup.faults[self.plan[by].fault].change_of_config(self.administrator)).to_string()
+        Value::Object(self.setup.faults[self.plan[by].fault].change_of_config(None)).to_string()
     }
 
     /// Does not count a crash as effective if it should empty a disk, but the limit of damaged disks forbids that.

@@ -1,9 +1,67 @@
 //! Finds the nodes, links and clients that a fault affects at the time when it occurs.
+//!
+//! All faults of one instant find their targets before the first one applies, so `leader` and `follower` see the same
+//! leader. A random target is a member that the fault can change. A repair hits what a fault with the same word has hit.
 
-use crate::faults::declared::Party;
-use crate::faults::plan::{Action, Links, Whom};
+use crate::faults::declared::{Fault, Kind, Party, Target};
+use crate::faults::plan::{Action, Links, NodeFault, Whom};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{NodeId, Revision};
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{NodeId, Revision, SortedMap};
+use std::mem::discriminant;
+
+pub(crate) struct Targets {
+    /// The occurrences that wait in the queue or for a leader, apart from those that were planned before the run.
+    waiting: Vec<usize>,
+    /// The targets of the occurrences of this instant that have not applied yet.
+    resolved: SortedMap<usize, Vec<NodeId>>,
+    /// The nodes that the occurrences of this instant will hit.
+    claims: Vec<Hit>,
+    /// The targets of repairs that do not name their nodes.
+    repaired_words: Vec<Target>,
+    /// The nodes that faults with one of these targets have hit.
+    hits: Vec<Hit>,
+}
+
+#[derive(Clone, Copy)]
+struct Hit {
+    /// The occurrence.
+    by: usize,
+    target: Target,
+    node: NodeId,
+}
+
+impl Targets {
+    pub fn new(faults: &[Fault]) -> Self {
+        let mut repaired_words = Vec::new();
+        for target in faults.iter().filter(|fault| fault.kind.is_repair()).filter_map(|fault| fault.target) {
+            if target != Target::All && target.named().is_empty() && !repaired_words.contains(&target) {
+                repaired_words.push(target);
+            }
+        }
+        Targets {
+            waiting: Vec::new(),
+            resolved: SortedMap::new(),
+            claims: Vec::new(),
+            repaired_words,
+            hits: Vec::new(),
+        }
+    }
+
+    pub fn wait(&mut self, planned: usize) {
+        self.forget(planned);
+        self.waiting.push(planned);
+    }
+
+    pub fn forget(&mut self, planned: usize) {
+        self.waiting.retain(|other| *other != planned);
+        self.resolved.remove(&planned);
+    }
+}
+
+fn is_drawn(target: Target) -> bool {
+    matches!(target, Target::Random | Target::Minority | Target::Follower)
+}
 
 impl TimedRun<'_> {
     /// Returns the node that the target `leader` means now.
@@ -11,21 +69,72 @@ impl TimedRun<'_> {
         if self.leaders.is_some() { self.transport.group_leaders.of(0) } else { self.transport.leader() }
     }
 
+    /// Returns whether a node is up, and its processes are not killed.
+    pub fn is_running(&self, node: NodeId) -> bool {
+        let is_killed = self.transport.active_faults.of(node).any(|active| active.node_fault == NodeFault::Killed);
+        self.cluster.is_up(node) && !is_killed
+    }
+
+    fn fault_of(&self, planned: usize) -> &Fault {
+        &self.setup.faults[self.plan[planned].fault]
+    }
+
     /// Returns the targets of an occurrence, and replaces the roles in its groups or links. Returns `None` if it must
     /// wait for a leader.
     pub fn resolve(&mut self, planned: usize) -> Option<Vec<NodeId>> {
-        let emitter = self.plan[planned].emitter;
+        if self.runs_as_written() && self.targets.resolved.is_empty() {
+            self.resolve_instant(planned);
+        }
+        let resolved = self.targets.resolved.remove(&planned);
+        self.targets.forget(planned);
+        resolved.or_else(|| self.resolve_one(planned))
+    }
+
+    /// Finds the targets of all occurrences that are due with this one. Repairs find theirs when they apply.
+    fn resolve_instant(&mut self, first: usize) {
+        let now = self.cluster.now;
+        let ahead = self.queued_fault.iter().chain(self.ahead.iter().rev().map(|(_, _, planned)| planned));
+        let ahead = ahead.take_while(|planned| self.plan[**planned].at <= now);
+        let waiting = self.targets.waiting.iter().filter(|planned| self.plan[**planned].at <= now);
+        let mut due: Vec<usize> = ahead.chain(waiting).copied().filter(|other| *other != first).collect();
+
+        self.targets.claims.clear();
+        if due.is_empty() {
+            return;
+        }
+        due.push(first);
+        due.retain(|planned| !self.fault_of(*planned).kind.is_repair());
+
+        // A random target must avoid the nodes that the other faults cannot avoid.
+        let draws = |planned: usize| self.fault_of(planned).targets().iter().any(|(target, _)| is_drawn(*target));
+        due.compact_sort_by_key(|planned| (draws(*planned), self.plan[*planned].fault));
+        for planned in due {
+            if let Some(nodes) = self.resolve_one(planned) {
+                self.targets.resolved.insert(planned, nodes);
+            }
+        }
+    }
+
+    fn resolve_one(&mut self, planned: usize) -> Option<Vec<NodeId>> {
+        let fault = self.fault_of(planned);
+        // The shape `any` declares no target.
+        let declared = fault.target.or(fault.shape().and_then(|shape| Some(shape.target()?.0)));
         if let Some(whom) = self.plan[planned].whom.clone() {
-            return self.nodes_of(&whom, emitter);
+            return self.nodes_of(planned, declared, &whom);
         }
 
         let mut action = self.plan[planned].action.clone();
         match action.links_mut() {
-            Some(Links::Of { whom, .. }) => return self.nodes_of(whom, emitter),
+            Some(Links::Of { whom, .. }) => return self.nodes_of(planned, declared, whom),
             Some(Links::Named(shape, drawn)) => {
+                // The targets that can wait go first, so that waiting leaves no traces.
+                let needs_leader = |whom: &Whom| matches!(whom, Whom::Leader | Whom::LeaderOf(_) | Whom::Follower(_));
+                for (_, whom) in drawn.iter().filter(|(_, whom)| needs_leader(whom)) {
+                    self.drawn_nodes(planned, whom)?;
+                }
                 let mut targets = Vec::new();
                 for (target, whom) in drawn.iter() {
-                    targets.push((*target, self.nodes_of(whom, emitter)?));
+                    targets.push((*target, self.nodes_of(planned, Some(*target), whom)?));
                 }
                 *shape = shape.resolved(&targets, self.members, self.setup.workload.clients);
                 self.plan[planned].action = action;
@@ -35,18 +144,97 @@ impl TimedRun<'_> {
         Some(Vec::new())
     }
 
-    fn nodes_of(&mut self, whom: &Whom, emitter: Option<NodeId>) -> Option<Vec<NodeId>> {
+    fn nodes_of(&mut self, by: usize, target: Option<Target>, whom: &Whom) -> Option<Vec<NodeId>> {
+        let Some(target) = target.filter(|_| self.runs_as_written()) else { return self.drawn_nodes(by, whom) };
+        let is_repair = self.fault_of(by).kind.is_repair();
+        if is_repair && let Some(nodes) = self.broken_nodes(by, target) {
+            return Some(nodes);
+        }
+
+        let mut nodes = self.drawn_nodes(by, whom)?;
+        let members = || NodeId::all(self.members).filter(|node| !self.membership.outside.contains(node));
+        let has_spares = !self.membership.outside.is_empty();
+        match target {
+            Target::Random | Target::Minority if has_spares || !nodes.iter().all(|node| self.can_change(by, *node)) => {
+                let count = if target == Target::Random { 1 } else { (members().count().max(3) - 1) / 2 };
+                nodes = self.with_substitutes(by, nodes, count);
+            }
+            Target::Next if has_spares => {
+                let turn = self.plan[by].number % members().count().max(1) as u64;
+                nodes = Vec::from_iter(members().nth(turn as usize));
+            }
+            _ => {}
+        }
+
+        if !is_repair && target != Target::All {
+            let hits = nodes.iter().map(|&node| Hit { by, target, node });
+            self.targets.claims.extend(hits.clone());
+            self.targets.hits.extend(hits.filter(|_| self.targets.repaired_words.contains(&target)));
+        }
+        Some(nodes)
+    }
+
+    /// Returns the nodes as they were drawn before the run, or those that have a role now.
+    fn drawn_nodes(&mut self, by: usize, whom: &Whom) -> Option<Vec<NodeId>> {
         match whom {
             Whom::Nodes(nodes) => Some(nodes.clone()),
             Whom::Leader => self.leader().map(|leader| vec![leader]),
             Whom::LeaderOf(group) => self.transport.group_leaders.of(*group).map(|leader| vec![leader]),
-            Whom::Emitter => Some(emitter.into_iter().collect()),
-            Whom::Follower(order) => Some(self.follower_of(self.leader()?, order).into_iter().collect()),
+            Whom::Emitter => Some(self.plan[by].emitter.into_iter().collect()),
+            Whom::Follower(order) => Some(self.follower_of(by, self.leader()?, order).into_iter().collect()),
         }
     }
 
+    /// Returns `count` nodes. It keeps the drawn ones that the occurrence can change, and prefers such nodes for the rest.
+    fn with_substitutes(&self, by: usize, drawn: Vec<NodeId>, count: usize) -> Vec<NodeId> {
+        let mut nodes = drawn.clone();
+        nodes.extend(self.draws.substitutes(&self.plan[by]).into_iter().filter(|node| !drawn.contains(node)));
+
+        let (joins, is_outside) =
+            (self.plan[by].action == Action::Join, |node| self.membership.outside.contains(&node));
+        nodes.compact_sort_by_key(|node| (is_outside(*node) != joins, !self.can_change(by, *node)));
+        nodes.truncate(count);
+        nodes.compact_sort();
+        nodes
+    }
+
+    /// Returns whether an occurrence would find a node in another state than the one that it causes.
+    fn can_change(&self, by: usize, node: NodeId) -> bool {
+        let kind = &self.fault_of(by).kind;
+        let stops = |kind: &Kind| matches!(kind, Kind::Crash(_) | Kind::Kill(_) | Kind::Stop(_));
+        let takes = |other: &Kind| stops(other) || discriminant(other) == discriminant(kind);
+        let mut claims = self.targets.claims.iter().filter(|claim| claim.node == node && claim.by != by);
+        let is_free = !claims.any(|claim| takes(&self.fault_of(claim.by).kind));
+
+        let network = &self.transport.network;
+        let is_cut = |other: NodeId| other == node || network.would_cut(node, other) && network.would_cut(other, node);
+        match kind {
+            // These act on a disk at rest.
+            Kind::DiskCorrupt(_) | Kind::Damage(_) => true,
+            _ if !is_free || !self.is_running(node) => false,
+            Kind::Pause(_) => self.transport.active_faults.paused(node).is_none(),
+            Kind::Partition(_) => !network.cuts_any() || !NodeId::all(self.members).all(is_cut),
+            _ => true,
+        }
+    }
+
+    /// Returns the nodes that a fault with this target has hit, and that still need the repair. If there are none,
+    /// `random` is any node that needs it.
+    fn broken_nodes(&self, by: usize, target: Target) -> Option<Vec<NodeId>> {
+        let hits = self.targets.hits.iter().filter(|hit| hit.target == target);
+        let mut nodes: Vec<NodeId> =
+            hits.filter(|hit| self.needs_repair(by, hit.node, Some(hit.by))).map(|hit| hit.node).collect();
+        if nodes.is_empty() && target == Target::Random {
+            let all = self.draws.substitutes(&self.plan[by]);
+            nodes.extend(all.into_iter().find(|node| self.needs_repair(by, *node, None)));
+        }
+        nodes.compact_sort();
+        nodes.dedup();
+        (!nodes.is_empty()).then_some(nodes)
+    }
+
     /// Returns the first of these nodes that could replace the leader.
-    fn follower_of(&mut self, leader: NodeId, order: &[NodeId]) -> Option<NodeId> {
+    fn follower_of(&mut self, by: usize, leader: NodeId, order: &[NodeId]) -> Option<NodeId> {
         let can_lead = |node: &NodeId| self.leaders.as_ref().is_none_or(|leaders| leaders.members.contains(node));
         let mut others: Vec<NodeId> = order.iter().copied().filter(|node| *node != leader && can_lead(node)).collect();
         if self.cluster.revision <= Revision::Fourth {
@@ -55,6 +243,9 @@ impl TimedRun<'_> {
 
         if let Some(peers) = self.peers.iter().find(|peers| peers.contains(&leader)) {
             others.retain(|node| peers.contains(node));
+        }
+        if self.runs_as_written() {
+            others.compact_sort_by_key(|node| (self.membership.outside.contains(node), !self.can_change(by, *node)));
         }
         let voter = self.ask_oracle(|oracle| others.iter().find(|node| oracle.is_voter(**node)));
         voter.or(others.first()).copied()

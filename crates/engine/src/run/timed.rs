@@ -16,6 +16,7 @@ use crate::observe::summary::{Ending, FaultCount, Summary};
 use crate::observe::trace::{LineSink, TraceEvent};
 use crate::overrides::Draw;
 use crate::run::blockade::Blocking;
+use crate::run::degrades::Degraded;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::event_loop::PENDING_CHECKED_EVERY;
 use crate::run::inbox::Inboxes;
@@ -23,7 +24,9 @@ use crate::run::lasting::Lasting;
 use crate::run::livelock::LivelockWatch;
 use crate::run::losses::FirstViolation;
 use crate::run::machines::Machines;
+use crate::run::members::Membership;
 use crate::run::setup::Setup;
+use crate::run::targets::Targets;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::inspection::Inspection;
@@ -61,7 +64,9 @@ pub(crate) struct TimedRun<'s> {
     pub draws: Draws,
     /// The planned faults that are not in the event queue yet, latest first: time, sequence number and index in the
     /// plan.
-    ahead: Vec<(Nanos, u64, usize)>,
+    pub ahead: Vec<(Nanos, u64, usize)>,
+    /// The one that is in the queue.
+    pub queued_fault: Option<usize>,
     /// The number of nodes without the helpers, which no fault chooses.
     pub members: u32,
     /// The counters of each declared fault.
@@ -105,8 +110,10 @@ pub(crate) struct TimedRun<'s> {
     pub before_read_back: Option<(Summary, usize)>,
     pub line_sink: Option<LineSink>,
     pub inspection: Option<Rc<Inspection>>,
-    /// See [`Harness::administrator`].
-    pub administrator: Option<&'static str>,
+    pub membership: Membership,
+    pub targets: Targets,
+    /// The active occurrences of `degrade`.
+    pub degraded: Vec<Degraded>,
     /// The number of events so far.
     pub events: u64,
     /// The number of events after which the limits of the run are checked next.
@@ -123,6 +130,7 @@ impl<'s> TimedRun<'s> {
         let on_disks = setup.faults.iter().any(|fault| fault.kind.is_on_disks());
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
         let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
+        draws.orders_by_key = blueprint.revision <= Revision::Fifth;
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
 
@@ -156,6 +164,7 @@ impl<'s> TimedRun<'s> {
             plan,
             draws,
             ahead: Vec::new(),
+            queued_fault: None,
             corrupted: vec![Vec::new(); count_of_nodes],
             lossy_disks: vec![false; count_of_nodes],
             queued_crashes: Vec::new(),
@@ -163,9 +172,11 @@ impl<'s> TimedRun<'s> {
             blocking: Vec::new(),
             gone: vec![false; count_of_nodes],
             lasting: Lasting::default(),
-            machines: Machines::new(harness.runs_servers),
+            machines: Machines::new(&harness),
             cuts_off: cut_off,
-            administrator: harness.administrator,
+            membership: Membership::new(harness.administrator, blueprint.first_members),
+            targets: Targets::new(&setup.faults),
+            degraded: Vec::new(),
             leaders: harness.leaders,
             peers: harness.peers,
             survivors: None,
@@ -243,9 +254,17 @@ impl<'s> TimedRun<'s> {
     }
 
     pub fn queue_next_fault(&mut self) {
+        self.queued_fault = None;
         if let Some((at, sequence, planned)) = self.ahead.pop() {
+            self.queued_fault = Some(planned);
             self.transport.queue.push_as(at, sequence, Event::Ahead { planned });
         }
+    }
+
+    /// Returns whether faults have their current meaning. In the stored runs of earlier releases, targets are drawn
+    /// from all nodes, `restart` leaves a running node alone, and `heal` ends only partitions.
+    pub fn runs_as_written(&self) -> bool {
+        self.cluster.revision > Revision::Fifth
     }
 
     /// Asks the oracle. Until it answers, a panic is the fault of its family.
@@ -269,7 +288,10 @@ fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, h
     let mut workload = setup.workload.clone();
     workload.clients = open_load.as_ref().map_or(workload.clients, |load| load.pool.size);
 
-    let chosen = family.with_workload(harness);
+    let mut chosen = family.with_workload(harness);
+    if !workload.mix.is_empty() {
+        chosen.operations = chosen.all_operations;
+    }
     let (members, draws) = (setup.nodes - harness.helpers, setup.draws(Draw::is_of_clients));
     let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, draws);
     clients.enter_at(&harness.abilities.entry_nodes);
@@ -303,11 +325,12 @@ fn transport_of(
 /// Returns the counters of the declared faults before the run.
 fn counts(setup: &Setup, draws: &Draws, plan: &[Planned]) -> Vec<FaultCount> {
     let count = |(place, fault): (usize, &Fault)| FaultCount {
-        fault: fault.headline(),
+        fault: fault.sentence(),
         absent: u64::from(draws.is_absent(place)),
-        scheduled: plan.iter().filter(|planned| planned.fault == place).count() as u64,
         may_be_missing: fault.timing.may_be_missing(setup.run_for),
         ..FaultCount::default()
     };
-    setup.faults.iter().enumerate().map(count).collect()
+    let mut counts: Vec<FaultCount> = setup.faults.iter().enumerate().map(count).collect();
+    plan.iter().for_each(|planned| counts[planned.fault].scheduled += 1);
+    counts
 }

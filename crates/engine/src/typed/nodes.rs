@@ -105,7 +105,7 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
 
     fn configure(&mut self, id: NodeId, change: &str, cluster: &mut Cluster) -> bool {
         let member = &mut self.members[id.index()];
-        let Some(config) = self.settings.after(member.config, change) else { return false };
+        let Ok(config) = self.settings.apply(member.config, change) else { return false };
         member.config = config;
         cluster.configured(id, change);
         self.checks.reconfigured(id, change);
@@ -114,7 +114,11 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
 
     fn would_change(&self, id: NodeId, change: &str) -> bool {
         let config = self.members[id.index()].config;
-        self.settings.after(config, change).is_some_and(|after| after != config)
+        self.settings.after(config, change).is_none_or(|after| after != config)
+    }
+
+    fn check_change(&mut self, change: &str) -> Result<(), String> {
+        self.settings.apply(0, change).map(drop)
     }
 
     fn abandon_step(&mut self) {

@@ -1,7 +1,7 @@
 //! The facts and checks of the family.
 
 use crate::atomic_commit::invariants::INVARIANTS;
-use crate::atomic_commit::load::OPERATIONS;
+use crate::atomic_commit::load::{ALL_OPERATIONS, OPERATIONS};
 use crate::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
 use crate::atomic_commit::words::parse_op;
 use crate::atomic_commit::{CommitOracle, Decision, Op, Reply, Site, Step, Transactions, Txn, Value};
@@ -176,6 +176,8 @@ impl FamilySpec for AtomicCommit {
     const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = CommitFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
+    const ALL_OPERATIONS: &'static [&'static str] = ALL_OPERATIONS;
+    const PROVING: &'static [&'static str] = ALL_OPERATIONS;
     /// The others read every key for the sake of a check, so more keys would make conflicts no rarer.
     const PROBING: &'static [&'static str] = &["update", "read", "transfer"];
     const HAS_LEADERS: bool = false;

@@ -7,6 +7,11 @@ use splitbrain_core::spec::family::{Generator, ReadBack};
 /// The names of the operations. [`Transactions`] receives an index into this list.
 pub const OPERATIONS: &[&str] = &["update", "read", "transfer", "audit", "swap", "walk"];
 
+/// Those, and the textbook's transaction, which writes at every site.
+pub(super) const ALL_OPERATIONS: &[&str] = &["update", "read", "transfer", "audit", "swap", "walk", "write-all"];
+
+/// The number of transactions of `write-all` in a row that have no list in common.
+const ROWS: usize = 32;
 /// The maximum number of steps in a transaction on lists.
 const STEPS_MAX: u64 = 4;
 /// After this many appends, a new list replaces the old one. This keeps lists short, as in Elle.
@@ -21,6 +26,9 @@ const RING_MIN: u32 = 3;
 pub struct Transactions {
     /// The lists in use, and the number of elements appended to each.
     lists: Vec<(u32, u32)>,
+    /// The rows of lists that `write-all` uses in turn, and the number of these transactions so far.
+    rows: Vec<Row>,
+    turn: usize,
     next_list: u32,
     /// The next element. It is unique across all lists and clients.
     next_element: u64,
@@ -32,7 +40,31 @@ pub struct Transactions {
     written: SortedSet<Key>,
 }
 
+/// As many lists as the workload has keys. Their numbers are consecutive, so they are at different sites.
+#[derive(Clone, Copy, Debug)]
+struct Row {
+    first: u32,
+    /// The number of appends that each list can still take.
+    room: u32,
+}
+
 impl Transactions {
+    /// Draws a transaction that appends to each list of a row. Only a long wait lets two of them conflict.
+    fn write_all(&mut self) -> Op {
+        self.rows.resize(ROWS, Row { first: 0, room: 0 });
+        let row = &mut self.rows[self.turn % ROWS];
+        self.turn += 1;
+        if row.room == 0 {
+            *row = Row { first: self.next_list, room: APPENDS_MAX };
+            self.next_list += self.accounts;
+        }
+        row.room -= 1;
+
+        let lists = (row.first..row.first + self.accounts).zip(self.next_element..);
+        self.next_element += u64::from(self.accounts);
+        Op { steps: lists.map(|(list, element)| Step::Append(Key::List(list), Element(element))).collect() }
+    }
+
     fn list(&self, draws: &mut Stream) -> usize {
         draws.below(self.lists.len() as u64) as usize
     }
@@ -132,6 +164,8 @@ impl Generator<AtomicCommit> for Transactions {
         let places = keys.max(RING_MIN);
         Transactions {
             lists: (0..keys).map(|list| (list, 0)).collect(),
+            rows: Vec::new(),
+            turn: 0,
             next_list: keys,
             next_element: 1,
             accounts: keys,
@@ -142,13 +176,14 @@ impl Generator<AtomicCommit> for Transactions {
     }
 
     fn draw(&mut self, kind: usize, _client: ClientId, draws: &mut Stream) -> Op {
-        let op = match OPERATIONS[kind] {
+        let op = match ALL_OPERATIONS[kind] {
             "update" => self.update(draws),
             "read" => self.read(draws),
             "transfer" => self.transfer(draws),
             "audit" => self.audit(),
             "swap" => self.swap(draws),
             "walk" => self.walk(),
+            "write-all" => self.write_all(),
             other => unreachable!("there is no transaction {other}"),
         };
         self.written.extend(op.steps.iter().filter(|step| !step.only_reads()).map(|step| step.key()));

@@ -9,26 +9,26 @@ use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_experiment::{ChartKind, Experiment, Point, Sample, Statistic, may_differ, setting};
+use splitbrain_experiment::{ChartKind, Experiment, LoadInWords, Point, Sample, Statistic, may_differ, setting};
 use splitbrain_scenario::ScenarioFile;
 use std::collections::BTreeSet;
 
 /// Returns the phrases, with the most important first. A chart of a single run has no `plots`.
 pub fn phrases(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
-    let mut load = experiment.load_in_words().into_iter();
-    let mut phrases: Vec<String> = load.next().into_iter().collect();
+    let LoadInWords { loads: mut phrases, mut timeouts, operations } = experiment.load_in_words();
     phrases.extend(settings(experiment, "/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     phrases.extend(disturbances(experiment));
 
     // Retries can decide a comparison of protocols.
     if experiment.points.iter().any(|point| !point.ready.repeats_requests()) {
-        phrases.extend(load.next());
+        phrases.append(&mut timeouts);
     }
     let mut set_up = set_up(experiment).into_iter();
     phrases.extend(set_up.next());
     phrases.extend(configuration(experiment));
     phrases.extend(sample(experiment, plots));
-    phrases.extend(load);
+    phrases.extend(operations);
+    phrases.extend(timeouts);
     phrases.extend(set_up);
     phrases
 }

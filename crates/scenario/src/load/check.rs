@@ -7,7 +7,7 @@ use splitbrain_engine::faults::declared::Shape;
 use splitbrain_engine::overrides::{Draw, End, Redraw};
 
 /// The maximum number of nodes.
-const NODES_MAX: u32 = 10_000;
+pub(crate) const NODES_MAX: u32 = 10_000;
 /// The maximum number of clients.
 const CLIENTS_MAX: u32 = 10_000;
 /// The maximum number of keys in use at a time.
@@ -33,9 +33,8 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
         if file.run.length == Nanos::ZERO {
             bad("run.for", "0s is not allowed: expected more than 0s".to_owned());
         }
-        names_of_faults(file, &mut found);
+        of_faults(file, &mut found);
         check_changes(file, &mut found);
-        clients_of_faults(file, &mut found);
         check_workload(&file.workload, &mut found);
         check_bounds(file, &mut found);
         found.extend(crate::regions::problems(file));
@@ -135,6 +134,11 @@ fn check_changes(file: &ScenarioFile, found: &mut Vec<Problem>) {
     for (path, _) in file.swarm.iter().filter(|(_, values)| values.is_empty()) {
         found.push(Problem::at(format!("swarm.{path}"), "the list is empty: expected at least one value"));
     }
+}
+
+pub(crate) fn of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
+    names_of_faults(file, found);
+    clients_of_faults(file, found);
 }
 
 fn names_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {

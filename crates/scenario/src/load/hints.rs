@@ -1,12 +1,12 @@
 //! Adds advice to the errors of faults that users write from memory.
 
 use super::read;
-use crate::{Problem, ProblemKind, plans};
+use crate::{Problem, ProblemKind};
 use serde_json::Value;
 use splitbrain_engine::faults::declared::{Fault, Shape, Target};
 
 /// Completes the problems of the fault at `key`.
-pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
+pub(crate) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
     let Some((kind, keys)) = fault.as_object().filter(|kinds| kinds.len() == 1).and_then(|kinds| kinds.iter().next())
     else {
         return;
@@ -14,10 +14,6 @@ pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
 
     for problem in problems.iter_mut() {
         let hint = match &problem.kind {
-            ProblemKind::UnknownName(name) if name == kind => {
-                problem.message.extend(instead_of_fault(name));
-                continue;
-            }
             _ if problem.key == format!("{key}.{kind}.shape") => instead_of_shape(&keys["shape"]),
             _ if problem.key == format!("{key}.{kind}.after")
                 && keys.get("when").or(keys.get("whenever")).is_none() =>
@@ -40,12 +36,6 @@ pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
     {
         problems.push(Problem::at(format!("{key}.{kind}"), Fault::NO_TRIGGER));
     }
-}
-
-/// Returns advice to append to the error about an unknown fault.
-pub(super) fn instead_of_fault(name: &str) -> Option<String> {
-    let plan = plans().into_iter().find(|plan| plan.name == name.replace('_', "-"))?.name;
-    Some(format!(r#"; `{plan}` is a plan: write "plan": "{plan}" instead"#))
 }
 
 /// Returns advice to append to the error about a key that several sections have.

@@ -5,8 +5,7 @@
 //! them with half the code, and leaves all other types to that crate.
 
 use super::lies_in;
-use super::retype::retyped;
-use crate::spelling::respell_variant;
+use super::retype::{respell_variant, retyped};
 use serde::de::value::{BorrowedStrDeserializer, UsizeDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Deserializer, Error as _, Expected, Unexpected, Visitor};
 use serde_json::Value;

@@ -1,8 +1,9 @@
 //! Loads other JSON files as strictly as scenarios: all errors together, each with its position.
 
-use super::place::Tree;
-use super::problems::{lists_for_objects, placed, stands_twice};
-use super::{parse_json, section, text_of};
+use super::problems::{lists_for_objects, placed};
+use super::section;
+use crate::syntax::Document;
+use crate::syntax::source::text_of;
 use crate::{Problem, ScenarioError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -37,13 +38,12 @@ impl<T: Serialize + DeserializeOwned> Strict<T> {
     /// If the text contains an error.
     pub fn parse(text: &str, origin: &str) -> Result<Self, ScenarioError> {
         let error = |problems| ScenarioError { origin: origin.to_owned(), problems, text: Some(text.to_owned()) };
-        let said = parse_json(text).map_err(|problem| error(vec![problem]))?;
-        let (tree, twice) = Tree::of(text).ok_or_else(|| error(vec![Problem::at("", "nested too deep")]))?;
-        let mut problems = stands_twice(text, twice);
+        let document = Document::read(text).map_err(|problem| error(vec![problem]))?;
+        let Document { value: said, tree, duplicates: mut problems } = document;
         let file: Option<T> = section("", said.clone(), &mut problems);
         if let (Some(file), true) = (&file, problems.is_empty()) {
             let meant = serde_json::to_value(file).map_err(|why| error(vec![Problem::at("", why.to_string())]))?;
-            lists_for_objects(&said, &meant, String::new(), &mut problems);
+            lists_for_objects(&said, &meant, &mut String::new(), &mut problems);
         }
         match file {
             Some(file) if problems.is_empty() => Ok(Strict { origin: origin.to_owned(), text: text.to_owned(), file }),
@@ -53,7 +53,7 @@ impl<T: Serialize + DeserializeOwned> Strict<T> {
 
     /// Adds positions to problems that were found after parsing, and combines them into one error.
     pub fn error(&self, mut problems: Vec<Problem>) -> ScenarioError {
-        if let Some((tree, _)) = Tree::of(&self.text) {
+        if let Ok(Document { tree, .. }) = Document::read(&self.text) {
             problems = placed(problems, &tree);
         }
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));

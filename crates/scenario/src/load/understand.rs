@@ -1,39 +1,42 @@
 //! Converts JSON to a scenario. Each part is parsed separately, so that one error does not hide others.
 
-use crate::load::{ReadError, apply_value, read};
-use crate::{Problem, ProblemKind, ScenarioFile};
+use super::problems::lists_for_objects;
+use crate::load::{ReadError, read};
+use crate::resolve::faults::{Cluster, Neighbours, read_fault, zones};
+use crate::resolve::{PendingFault, Unresolved};
+use crate::syntax::{Object, move_into, values};
+use crate::{Problem, ProblemKind, ScenarioFile, apply_value};
 use serde::de::DeserializeOwned;
-use serde_json::{Map, Value, json};
-use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use serde_json::{Value, json};
+use splitbrain_core::node::{Nanos, NodeId, NodeRole, SortedSet};
 use splitbrain_engine::faults::declared::{Fault, Pause};
 
 /// A scenario and its errors. Parts that could not be parsed have their default values.
 pub(super) struct Parsed {
     pub file: ScenarioFile,
     pub problems: Vec<Problem>,
+    pub remarks: Vec<Problem>,
     /// The keys of the parts that could not be parsed.
     pub broken: SortedSet<String>,
+    pub unresolved: Unresolved,
 }
 
 /// The maximum number of errors reported for one part.
-const PROBLEMS_MAX: usize = 1000;
+pub(super) const PROBLEMS_MAX: usize = 1000;
 
-/// Parses as much of a scenario as possible. `invalid` contains the indices of faults with known errors.
-pub(super) fn understand(value: Value, invalid: &SortedSet<usize>) -> Parsed {
-    let mut parts = Parts { keys: Map::new(), problems: Vec::new(), broken: SortedSet::new() };
-    match value {
+/// Parses as much of a document as possible. Its keys must have their usual names.
+pub(super) fn understand(document: Value) -> Parsed {
+    let (mut parts, zones) = (Parts::default(), zones(&document));
+    match document {
         Value::Object(keys) => parts.keys = keys,
-        other => parts.problems.extend(wrong::<ScenarioFile>(&other)),
+        other => parts.problems.push(Problem::at("", format!("found {}, expected an object", kind_of(&other)))),
     }
-    let unknown = |parts: &Parts| parts.keys.keys().find(|key| !ScenarioFile::KEYS.contains(&key.as_str())).cloned();
-    while let Some(key) = unknown(&parts) {
-        let alone = Value::Object(parts.keys.remove_entry(&key).into_iter().collect());
-        let hint = super::hints::instead_of_stray(&key, &alone[&key]).unwrap_or_default();
-        let problem = wrong::<ScenarioFile>(&alone);
-        parts.problems.extend(problem.map(|problem| Problem { message: problem.message + &hint, ..problem }));
-    }
-    let faults = parts.faults(invalid);
-    let file = ScenarioFile {
+    values::expand(&mut parts.keys, &mut parts.problems);
+    parts.set_strays_aside();
+    let faults = parts.faults(&zones);
+
+    let said = Value::Object(parts.keys.clone());
+    let mut file = ScenarioFile {
         schema: parts.part("$schema"),
         about: parts.part("about"),
         source: parts.part("source"),
@@ -43,7 +46,7 @@ pub(super) fn understand(value: Value, invalid: &SortedSet<usize>) -> Parsed {
         node_config: parts.part("node_config"),
         network: parts.part("network"),
         disk: parts.part("disk"),
-        faults,
+        faults: Vec::new(),
         failures: parts.part("failures"),
         plan: parts.part("plan"),
         workload: parts.part("workload"),
@@ -55,18 +58,37 @@ pub(super) fn understand(value: Value, invalid: &SortedSet<usize>) -> Parsed {
         swarm: parts.part("swarm"),
         expect: parts.part("expect"),
     };
-    Parsed { file, problems: parts.problems, broken: parts.broken }
+    if parts.problems.is_empty() {
+        lists_for_objects(&said, &json!(file), &mut String::new(), &mut parts.problems);
+    }
+    file.faults = faults;
+
+    let Parts { problems, remarks, broken, unresolved, .. } = parts;
+    Parsed { file, problems, remarks, broken, unresolved }
 }
 
+fn kind_of(value: &Value) -> String {
+    if value.is_array() { "a list".to_owned() } else { value.to_string() }
+}
+
+#[derive(Default)]
 struct Parts {
-    keys: Map<String, Value>,
+    keys: Object,
     problems: Vec<Problem>,
+    remarks: Vec<Problem>,
     broken: SortedSet<String>,
+    unresolved: Unresolved,
 }
 
 impl Parts {
     fn read<T: DeserializeOwned>(&mut self, key: &str, value: Value) -> Option<T> {
-        let part = section(key, value, &mut self.problems);
+        let is_section = ["network", "disk", "workload", "run", "expect"].contains(&key);
+        let part = if is_section && value.is_array() {
+            self.problems.push(Problem::at(key, "found a list, expected an object"));
+            None
+        } else {
+            section(key, value, &mut self.problems)
+        };
         if part.is_none() {
             self.broken.insert(key.to_owned());
         }
@@ -88,47 +110,49 @@ impl Parts {
         self.read(key, value)
     }
 
-    fn faults(&mut self, invalid: &SortedSet<usize>) -> Vec<Fault> {
+    /// Takes the keys out that a scenario lacks. Each is an error, unless the protocol has it.
+    fn set_strays_aside(&mut self) {
+        let workload = self.keys.get("workload").and_then(Value::as_object);
+        self.unresolved.workload = Some(workload.into_iter().flat_map(Object::keys).cloned().collect());
+
+        let strays = self.keys.iter().filter(|(key, _)| !ScenarioFile::KEYS.contains(&key.as_str()));
+        let strays: Object = strays.take(PROBLEMS_MAX).map(|(key, value)| (key.clone(), value.clone())).collect();
+        move_into(&mut self.keys, "keys", "workload");
+        for (key, value) in &strays {
+            if self.keys.remove(key).is_some() && key != "participants" {
+                let hint = super::hints::instead_of_stray(key, value).unwrap_or_default();
+                let problem = wrong::<ScenarioFile>(&json!({ key: value }));
+                self.problems.extend(problem.map(|problem| Problem { message: problem.message + &hint, ..problem }));
+            }
+        }
+
+        // Both the clients and the protocol can have these.
+        let strays = strays.into_iter().filter(|(key, _)| !["timeout", "backoff"].contains(&key.as_str()));
+        self.unresolved.strays = strays.collect();
+    }
+
+    fn faults(&mut self, zones: &[NodeRole]) -> Vec<Fault> {
         let list = match self.keys.remove("faults") {
             None => return Vec::new(),
             Some(Value::Array(list)) => list,
             Some(other) => return self.read("faults", other).unwrap_or_default(),
         };
-        let mut faults = Vec::new();
-        for (place, fault) in list.into_iter().enumerate() {
+
+        let (mut faults, cluster, is_alone) = (Vec::<Fault>::new(), Cluster::with_names(zones), list.len() == 1);
+        for (place, written) in list.into_iter().enumerate() {
             let key = format!("faults[{place}]");
-            if let Some(why) = why_unusual(&fault).filter(|_| !invalid.contains(&place)) {
-                self.problems.push(Problem::at(&key, why));
-                self.broken.insert(key);
-                faults.push(stand_in());
-                continue;
-            }
+            let neighbours = (!is_alone).then(|| Neighbours::after(&faults));
+            let read = read_fault(&key, &written, neighbours, &cluster);
+            self.problems.extend(read.problems);
+            self.remarks.extend(read.remarks);
 
-            let mut problems = Vec::new();
-            let read = if invalid.contains(&place) { None } else { section(&key, fault.clone(), &mut problems) };
-            super::hints::complete(&key, &fault, &mut problems);
-
-            // If anything except unknown keys was removed from a fault, the rest is not what the user meant.
-            let is_key = |problem: &Problem| matches!(problem.kind, ProblemKind::UnknownKey(_));
-            let whole = problems.iter().all(is_key);
-            self.problems.extend(problems);
-            let understood = read.filter(|_| whole);
-            faults.push(understood.unwrap_or_else(|| {
-                self.broken.insert(key);
-                stand_in()
-            }));
+            self.broken.extend(read.fault.is_none().then_some(key));
+            let stand_in = read.fault.unwrap_or_else(stand_in);
+            faults.push(stand_in.clone());
+            self.unresolved.faults.extend(read.needs_protocol.then_some(PendingFault { place, written, stand_in }));
         }
         faults
     }
-}
-
-/// Says why a sentence or a flat object has not got the usual form, if it has not.
-fn why_unusual(fault: &Value) -> Option<String> {
-    super::sentence::usual_form(fault).err().or_else(|| {
-        let keys = fault.as_object().filter(|keys| keys.len() > 1)?;
-        let is_common = |key: &&String| ["at", "for", "every", "when", "time", "duration"].contains(&key.as_str());
-        Some(super::verbs::unknown_verb(keys.keys().find(|key| !is_common(key)).map_or("", String::as_str)))
-    })
 }
 
 /// Creates a placeholder for a fault that could not be parsed, so that the other faults keep their indices.

@@ -63,7 +63,17 @@ impl Trunk {
                 file.run.redraw.compact_sort_by_key(|redraw| redraw.from);
             }
         }
-        self.prepare(&file).map_err(reason)
+
+        // The first change of members decides with which members and settings the cluster starts.
+        let branch = self.prepare(&file).map_err(reason)?;
+        let start = |file: &ScenarioFile| (file.nodes, file.config.clone(), file.workload.mix.clone());
+        if branch.declared().changes_members() && start(&branch.declared().file) != start(&self.scenario.file) {
+            let fault = file.faults.last().map(Fault::sentence).unwrap_or_default();
+            return Err(format!(
+                "the cluster would have to start differently: add `{fault}` to the `faults` of the scenario"
+            ));
+        }
+        Ok(branch)
     }
 
     /// Returns the faults of a plan, if it fits the cluster.

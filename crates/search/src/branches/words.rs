@@ -7,7 +7,7 @@ use super::Intervention;
 use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::{Kind, Plant};
+use splitbrain_engine::faults::declared::{Kind, Plant, Request, Target};
 use splitbrain_engine::overrides::NewFate;
 use splitbrain_scenario::{Runnable, ScenarioFile, Sentence};
 
@@ -67,6 +67,14 @@ pub(super) fn parse(text: &str, now: Option<Nanos>, scenario: &dyn Runnable) -> 
     sentence.clauses.insert("at".to_owned(), json!(at));
 
     let mut fault = sentence.to_fault(&scenario.roles())?;
+
+    // As a request, a change leaves the members at the start alone.
+    if let (Kind::Join(_) | Kind::Leave(_), Some(Target::Node(node))) = (&fault.kind, &fault.target)
+        && scenario.harness().administrator.is_none()
+    {
+        fault.kind = Kind::Request(Request::new(format!("{} {node}", fault.kind.word())));
+    }
+
     // In a scenario, the list replaces the bugs. Here, one more joins them.
     if let Kind::Plant(Plant { bugs, .. }) = &mut fault.kind
         && !bugs.is_empty()

@@ -22,6 +22,7 @@ impl Clients {
         let (op, kind) = match wanted {
             GuestOp::Drawn { kind } => (self.operations.draw(kind, id, &mut guest.operations), self.drawn_kind(kind)),
             GuestOp::Written(op) => self.adopt(&op),
+            GuestOp::OfTarget(ops) => self.adopt(&ops[&node]),
         };
 
         self.clients.push(guest);

@@ -23,6 +23,20 @@ impl Clients {
         self.ids().filter(|id| rests(&self.clients[id.index()])).collect()
     }
 
+    /// Returns the clients that begin another operation because of an occurrence of a fault.
+    pub fn resume(&mut self, by: usize) -> Vec<ClientId> {
+        if !self.config.once {
+            return Vec::new();
+        }
+        let rests = |client: &Client| client.rests && client.open.is_none();
+        let idle: Vec<ClientId> = self.ids().filter(|id| rests(&self.clients[id.index()])).collect();
+        idle.iter().for_each(|id| self.clients[id.index()].rests = false);
+
+        self.untested.push(by);
+        self.config.operations = self.config.operations.max(self.count.begun) + idle.len() as u64;
+        idle
+    }
+
     /// Starts the settling phase: each client must complete one operation that begins from now on.
     pub fn settle(&mut self, now: Nanos) {
         self.settled_from = Some(now);

@@ -24,6 +24,16 @@ impl Fault {
             let key = if again { "whenever" } else { "when" };
             pattern.check_in(family.facts, nodes).map_err(|why| (at(key), why))?;
         }
+        match self.timing.by {
+            None | Some(Target::All) => {}
+            Some(_) if self.timing.reacts_to().is_none() => {
+                return Err((at("by"), "only a fault with `when` or `whenever` has a `by`".to_owned()));
+            }
+            Some(by @ (Target::Node(_) | Target::Nodes(_))) => {
+                self.check_target(by, family, nodes).map_err(|why| (at("by"), why))?;
+            }
+            Some(by) => return Err((at("by"), format!("found `{by}`, expected nodes by their names, or `all`"))),
+        }
         for (target, key) in self.targets() {
             self.check_target(target, family, nodes).map_err(|why| (at(key), why))?;
         }
@@ -102,7 +112,7 @@ impl Fault {
             Target::LeaderOf(_) if !family.has_groups => {
                 wrong("this family has no groups: expected a node or `random`".to_owned())
             }
-            Target::Emitter if self.timing.reacts_to().is_none() => {
+            Target::Emitter if self.timing.reacts_to().is_none() && !self.kind.is_repair() => {
                 wrong("`emitter` is the node that emitted the fact of `when` or `whenever`: add one of them".into())
             }
             Target::Follower if nodes < 2 => wrong("a cluster with one node has no followers".to_owned()),
@@ -128,7 +138,8 @@ impl Fault {
     }
 
     /// A request has one client, which is used once.
-    pub(super) fn check_request(&self) -> Result<(), WrongKey> {
+    #[doc(hidden)]
+    pub fn check_request(&self) -> Result<(), WrongKey> {
         let once = || "a request occurs once: expected `at` or `when`, or more clients in `workload`".to_owned();
         match self.target {
             _ if self.timing.every.is_some() => Err(("every", once())),

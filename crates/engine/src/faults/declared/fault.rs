@@ -5,10 +5,9 @@ use super::{Crash, Degrade, Heal, Hold, Kind, Length, Partition, Party, Shape, T
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, Serializer, ser::Error};
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::{Nanos, Span};
+use splitbrain_core::node::{Nanos, NodeId, Span};
 use splitbrain_core::spec::pattern::Pattern;
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 
 /// A fault declared in a scenario.
 ///
@@ -88,7 +87,7 @@ impl Fault {
         if matches!(self.kind, Kind::Failpoint(_)) && !has_trigger { self.at(Nanos::ZERO) } else { self }
     }
 
-    /// Summarizes the fault for reports: `crash leader`, `partition majority-minority`.
+    /// Summarizes the fault without its times: `crash leader`, `partition majority-minority`.
     pub fn headline(&self) -> String {
         let subject = match (self.target, self.shape()) {
             (Some(target), _) => target.to_string(),
@@ -133,18 +132,18 @@ impl Fault {
     pub fn change_of_config(&self, administrator: Option<&str>) -> Map<String, Value> {
         match &self.kind {
             Kind::Members(_) if let Some(key) = administrator => {
-                let members = match self.target {
-                    Some(Target::Node(node)) => BTreeSet::from([node]),
-                    Some(Target::Nodes(nodes)) => nodes.iter().copied().collect(),
-                    _ => BTreeSet::new(),
-                };
-                Map::from_iter([(key.to_owned(), json!({ "sets": [members] }))])
+                wish(key, self.target.as_ref().map_or(&[], Target::named))
             }
             Kind::Crash(Crash { config, .. }) => config.clone(),
             Kind::Plant(plant) => Map::from_iter([("bugs".to_owned(), plant.bugs.clone().into())]),
             _ => Map::new(),
         }
     }
+}
+
+/// Returns the change of `config` with which an administrator wants these members.
+pub(crate) fn wish(administrator: &str, members: &[NodeId]) -> Map<String, Value> {
+    Map::from_iter([(administrator.to_owned(), json!({ "sets": [members] }))])
 }
 
 impl From<Partition> for Fault {

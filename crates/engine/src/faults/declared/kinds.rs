@@ -170,13 +170,19 @@ fault_kinds! {
         choice: Option<u32>,
     }
 
-    /// A node that has crashed or was killed starts now, whatever the length of that fault.
-    "restart" => Restart(), target: NODES {}
+    /// A node that has crashed or was killed starts now, whatever the length of that fault. If all nodes of the target
+    /// are running, they stop and start again at once.
+    "restart" => Restart(), target: NODES {
+        /// Whether running nodes are left alone.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        only_down: bool,
+    }
 
     /// A paused node runs again, whatever the length of the pause. So do the threads that a failpoint has stopped.
     "resume" => Resume(), target: NODES {}
 
-    /// Links that are cut work again, in both directions. Without `target` and `peer`, every partition ends.
+    /// Links that are cut, held or degraded work again, in both directions. Without `target` and `peer`, every fault of
+    /// links ends.
     "heal" => Heal(), target: "The nodes at one end of the links. Default: all." or "all_nodes" {
         /// The node at the other end. Default: all nodes and clients.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -201,9 +207,14 @@ fault_kinds! {
     /// The next timer of a node expires now. Its clock jumps ahead to that moment, as with the fault `clock`.
     "timeout" => Timeout(), target: NODES {}
 
-    /// The administrator wants other members, and the cluster changes to them. `raft` and `multi-paxos` need
-    /// `config.membership` for it, and `hash-table` needs `config.administrator`.
+    /// The administrator wants other members, and the cluster changes to them.
     "members" => Members(), target: "All nodes that should be members from then on." {}
+
+    /// A node becomes a member. Unless it has left before, it begins outside, and `nodes` need not count it.
+    "join" => Join(), target: NODES {}
+
+    /// A node stops being a member. It keeps running.
+    "leave" => Leave(), target: NODES {}
 }
 
 fn all_nodes() -> Target {
@@ -222,6 +233,12 @@ impl Kind {
     #[doc(hidden)]
     pub fn needs_servers(&self) -> bool {
         matches!(self, Kind::Stop(_) | Kind::Action(_) | Kind::Damage(_) | Kind::Failpoint(_))
+    }
+
+    /// Returns whether it ends other faults, so that its target is a node that one of them has hit.
+    #[doc(hidden)]
+    pub fn is_repair(&self) -> bool {
+        matches!(self, Kind::Restart(_) | Kind::Resume(_) | Kind::Heal(_) | Kind::Join(_))
     }
 
     /// Summarizes the fault. The subject is its target or its links.
@@ -294,6 +311,8 @@ impl Fault {
             | Kind::Request(_)
             | Kind::Plant(_)
             | Kind::Timeout(_)
+            | Kind::Join(_)
+            | Kind::Leave(_)
             | Kind::Members(_) => "this takes no time: leave `for` out",
             Kind::Crash(crash) if is_forever && (crash.disk == RestartDisk::Empty || !crash.config.is_empty()) => {
                 "found `forever`, expected a time: `disk` and `config` act at the restart"

@@ -96,6 +96,9 @@ macro_rules! fault_kinds {
                     /// Occurs each time this fact is emitted. With `x3`, it occurs every third time.
                     #[serde(default, skip_serializing_if = "Option::is_none")]
                     whenever: Option<Pattern>,
+                    /// The nodes whose facts count for `when` or `whenever`. Default: all.
+                    #[serde(default, skip_serializing_if = "Option::is_none")]
+                    by: Option<Target>,
                     /// The delay after the fact of `when` or `whenever`.
                     #[serde(default, skip_serializing_if = "Option::is_none")]
                     after: Option<Span>,
@@ -128,11 +131,13 @@ macro_rules! fault_kinds {
                 fn from(written: Written) -> Fault {
                     let fault = match written { $(
                         Written::$kind($kind {
-                            name, at, every, when, whenever, after, seeds, chance, length, $($target,)? $($key),*
+                            name, at, every, when, whenever, by, after, seeds, chance, length, $($target,)? $($key),*
                         }) => Fault {
                             name,
                             timing: Timing {
-                                at, when, whenever, after, seeds, chance, ..Timing::drawn(every, length)
+                                at, when, whenever, after, seeds, chance,
+                                by: by.filter(|by| *by != Target::All),
+                                ..Timing::drawn(every, length)
                             },
                             target: None $(.or(Some($target)))?,
                             kind: Kind::$kind(super::$kind { $($key),* }),
@@ -146,10 +151,10 @@ macro_rules! fault_kinds {
                 fn from(Fault { name, timing, target, kind }: Fault) -> Written {
                     let every = timing.every.map(|time| Drawn { time, spread: timing.spread_of_every });
                     let length = timing.length.map(|time| Drawn { time, spread: timing.spread_of_length });
-                    let Timing { at, when, whenever, after, seeds, chance, .. } = timing;
+                    let Timing { at, when, whenever, by, after, seeds, chance, .. } = timing;
                     match kind { $(
                         Kind::$kind(super::$kind { $($key),* }) => Written::$kind($kind {
-                            name, at, every, when, whenever, after, seeds, chance, length,
+                            name, at, every, when, whenever, by, after, seeds, chance, length,
                             $($target: target.expect("a fault of nodes has a target"),)? $($key),*
                         }),
                     )* }

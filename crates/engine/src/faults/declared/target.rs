@@ -16,10 +16,10 @@ pub enum Target {
     Leader,
     /// A node that follows the leader when the fault occurs.
     Follower,
-    /// Any node, up or down, drawn before the run.
+    /// A random one of the members that the fault can change.
     #[default]
     Random,
-    /// A minority of floor((n-1)/2) nodes, drawn before the run.
+    /// floor((n-1)/2) such members.
     Minority,
     /// Every node.
     All,
@@ -38,11 +38,11 @@ pub enum Target {
 /// The keyword of each target in a scenario, the target, and its description.
 const WORDS: [(&str, Target, &str); 7] = [
     ("leader", Target::Leader, "the leader of the highest term; the fault waits until there is one"),
-    ("follower", Target::Follower, "a node that follows the leader at that time"),
-    ("random", Target::Random, "any node, drawn before the run"),
-    ("minority", Target::Minority, "floor((n-1)/2) nodes, drawn before the run"),
+    ("follower", Target::Follower, "a running node that follows the leader at that time"),
+    ("random", Target::Random, "a random one of the members that the fault can change"),
+    ("minority", Target::Minority, "floor((n-1)/2) such members"),
     ("all", Target::All, "every node"),
-    ("next", Target::Next, "each node in turn: n1, n2, …, then n1 again"),
+    ("next", Target::Next, "each member in turn: n1, n2, …, then n1 again"),
     ("emitter", Target::Emitter, "the node that emitted the fact of `when` or `whenever`"),
 ];
 
@@ -56,6 +56,16 @@ impl Target {
     /// Returns the keyword and the description of every target except single nodes.
     pub fn words() -> impl Iterator<Item = (&'static str, &'static str)> {
         WORDS.iter().map(|(word, _, about)| (*word, *about))
+    }
+
+    /// Returns the nodes that it names. A word such as `leader` or `all` names none.
+    #[doc(hidden)]
+    pub fn named(&self) -> &[NodeId] {
+        match self {
+            Target::Node(node) => std::slice::from_ref(node),
+            Target::Nodes(nodes) => nodes,
+            _ => &[],
+        }
     }
 
     /// Creates the target for several nodes, in any order.

@@ -1,5 +1,6 @@
 //! The time and the duration of a fault.
 
+use super::Target;
 use super::spread::{Drawn, Spread};
 use serde::de::{self, Deserialize, Deserializer};
 use serde::{Serialize, Serializer};
@@ -19,6 +20,8 @@ pub struct Timing {
     pub when: Option<Pattern>,
     /// Occurs every k-th time that this fact is emitted.
     pub whenever: Option<Pattern>,
+    /// The nodes whose facts count. `None` means all.
+    pub by: Option<Target>,
     /// The delay after the fact.
     pub after: Option<Span>,
     /// The share of seeds in which the fault exists. `None` means all.

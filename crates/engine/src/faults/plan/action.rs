@@ -42,8 +42,11 @@ pub enum Action {
     },
     /// Arms a failpoint. That of a power failure has its `choice`.
     Arm(Box<Failpoint>),
-    /// Starts nodes that are down.
-    Restart,
+    /// Starts nodes that are down, or else reboots them.
+    Restart {
+        /// Whether running nodes are left alone.
+        only_down: bool,
+    },
     /// Lets paused nodes run.
     Resume,
     /// Heals the links between the nodes and their peers.
@@ -56,6 +59,10 @@ pub enum Action {
     Timeout,
     /// Makes the nodes the members that the administrator wants.
     Members,
+    /// Adds the nodes to the members.
+    Join,
+    /// Removes the nodes from the members.
+    Leave,
 }
 
 impl Action {
@@ -101,19 +108,16 @@ impl Action {
                 Action::Arm(failpoint)
             }
 
-            Kind::Restart(_) => Action::Restart,
+            Kind::Restart(restart) => Action::Restart { only_down: restart.only_down },
             Kind::Resume(_) => Action::Resume,
             Kind::Heal(heal) => Action::Heal(heal.clone()),
             Kind::Request(_) => Action::Request,
             Kind::Plant(plant) => Action::Plant(plant.bugs.clone()),
             Kind::Timeout(_) => Action::Timeout,
             Kind::Members(_) => Action::Members,
+            Kind::Join(_) => Action::Join,
+            Kind::Leave(_) => Action::Leave,
         }
-    }
-
-    /// Returns whether it ends other faults.
-    pub(crate) fn is_repair(&self) -> bool {
-        matches!(self, Action::Restart | Action::Resume | Action::Heal(_))
     }
 
     /// Returns the links that the action affects, unless these are all or none.

@@ -29,6 +29,8 @@ pub struct Draws {
     drawn: Vec<u64>,
     /// Whether each fault is left out for this seed.
     absent: Vec<bool>,
+    /// Whether the keys of the streams order the faults of one instant, as in earlier releases.
+    pub(crate) orders_by_key: bool,
 }
 
 /// The parts of an occurrence's stream: one per drawn property.
@@ -41,6 +43,7 @@ pub(super) mod part {
     pub const AGAIN: u64 = 5;
     pub const REMAINS: u64 = 6;
     pub const AMOUNT: u64 = 7;
+    pub const SUBSTITUTES: u64 = 8;
     /// Belongs to the fault as a whole: whether it is left out for this seed.
     pub const ABSENT: u64 = u64::MAX;
     /// Belongs to the fault as a whole: the time from which it reacts to facts.
@@ -78,11 +81,11 @@ impl Draws {
             fault.timing.seeds.is_some_and(|share| !happens(share, &mut stream.part(part::ABSENT)))
         };
         let absent = faults.iter().zip(&streams).map(absent).collect();
-        Draws { nodes, has_leaders, run_for, streams, drawn: vec![0; faults.len()], absent }
+        Draws { nodes, has_leaders, run_for, streams, drawn: vec![0; faults.len()], absent, orders_by_key: false }
     }
 
     /// Draws all occurrences that are known before the run, in chronological order. Occurrences at the same time are
-    /// ordered by the keys of their faults, so the order of the faults in the file does not matter.
+    /// in the order of their faults.
     pub fn ahead(&mut self, faults: &[Fault]) -> Vec<Planned> {
         let mut planned: Vec<Planned> = Vec::new();
         for (place, fault) in faults.iter().enumerate() {
@@ -107,8 +110,12 @@ impl Draws {
             }
         }
         planned.retain(|planned| planned.at < self.run_for);
-        // A repair also ends what begins at the same time.
-        planned.compact_sort_by_key(|planned| (planned.at, planned.action.is_repair(), self.key(planned.fault)));
+        if self.orders_by_key {
+            let is_last = |planned: &Planned| faults[planned.fault].kind.is_repair();
+            planned.compact_sort_by_key(|planned| (planned.at, is_last(planned), self.key(planned.fault)));
+        } else {
+            planned.compact_sort_by_key(|planned| planned.at);
+        }
         planned
     }
 
@@ -117,10 +124,15 @@ impl Draws {
         self.streams[place].0
     }
 
-    /// Puts reactions of faults into an order that does not depend on the order of the faults in the file. The sort is
-    /// stable, so a fault that reacts twice does so in the order of its facts.
+    /// Puts reactions of faults into the order of the faults. The sort is stable, so a fault that reacts twice does so
+    /// in the order of its facts.
     pub fn sort_reactions(&self, reactions: &mut [(usize, NodeId)]) {
-        reactions.compact_sort_by_key(|(fault, _)| self.key(*fault));
+        reactions.compact_sort_by_key(|(fault, _)| if self.orders_by_key { self.key(*fault) } else { *fault as u64 });
+    }
+
+    /// Returns all nodes in the order in which they replace drawn targets that an occurrence cannot change.
+    pub(crate) fn substitutes(&self, planned: &Planned) -> Vec<NodeId> {
+        shapes::shuffled(self.nodes, &mut self.streams[planned.fault].1.part(planned.number).part(part::SUBSTITUTES))
     }
 
     /// Changes the draws of the faults that react to facts from now on.
@@ -168,7 +180,16 @@ impl Draws {
         let whom = fault.target.map(|target| occurrence.whom(target, &mut part(part::TARGET)));
         let action = Action::draw(&fault.kind, &mut occurrence);
         let length = occurrence.length;
-        takes_place.then_some(Planned { fault: place, at, length, whom, action, emitter: None, effective: false })
+        takes_place.then_some(Planned {
+            fault: place,
+            number,
+            at,
+            length,
+            whom,
+            action,
+            emitter: None,
+            effective: false,
+        })
     }
 }
 

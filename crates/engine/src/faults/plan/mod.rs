@@ -10,4 +10,5 @@ mod shapes;
 
 pub use action::{Action, NodeFault};
 pub use draw::Draws;
+pub(crate) use occurrence::links_without;
 pub use occurrence::{Ends, Links, Planned, Remains, Whom, Window, links_around};

@@ -9,6 +9,8 @@ use splitbrain_core::node::{Nanos, NodeId};
 pub struct Planned {
     /// The index of the declared fault in the scenario.
     pub fault: usize,
+    /// The number of earlier occurrences of that fault.
+    pub number: u64,
     /// The time of the occurrence.
     pub at: Nanos,
     /// The duration.
@@ -108,6 +110,19 @@ impl Links {
             }
         }
     }
+}
+
+/// Returns the links that remain without those from `senders` to `receivers`.
+pub(crate) fn links_without(links: &[Ends], senders: &[NodeId], receivers: &[NodeId]) -> Vec<Ends> {
+    let mut left = Vec::new();
+    for (from, to) in links {
+        let (freed, other_senders): (Vec<NodeId>, Vec<NodeId>) = from.iter().partition(|node| senders.contains(node));
+        let other_receivers: Vec<NodeId> = to.iter().copied().filter(|node| !receivers.contains(node)).collect();
+        left.extend([(other_senders, to.clone()), (freed, other_receivers)]);
+    }
+    // A node has no link to itself.
+    left.retain(|(from, to)| from.iter().any(|sender| to.iter().any(|receiver| sender != receiver)));
+    left
 }
 
 /// Returns the links between some nodes and all others, in a cluster of `nodes` nodes.

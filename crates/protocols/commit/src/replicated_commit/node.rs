@@ -263,7 +263,9 @@ impl Protocol for ReplicatedCommit {
         }
         let mut leaders = Leaders::elected(nodes);
         leaders.other_groups = config.sites;
-        leaders.into()
+        let mut harness = Harness::from(leaders);
+        harness.plain_workload = Some(crate::parts::harness::at_all_sites(config.sites));
+        harness
     }
 
     fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {

@@ -242,7 +242,7 @@ impl Protocol for ThreePhaseCommit {
         }
         if nodes < 2 {
             let why = "a coordinator without sites has nothing to decide: expected at least 2 nodes";
-            return Err(("vote_timeout", why.to_owned()));
+            return Err(("nodes", why.to_owned()));
         }
         Ok(())
     }

@@ -5,8 +5,8 @@ use crate::multi_paxos::{
     Bug, Change, Config, Configurations, Disk, Message, MultiPaxos, Phase1, Role, Timer, View, bugs, features,
 };
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Nanos, Need, Node, NodeId,
-    NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, MemberKeys, Nanos, Need, Node,
+    NodeId, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, StateConstraint, schema_of,
 };
 use splitbrain_core::spec::picture::Votes;
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
@@ -212,6 +212,7 @@ impl Protocol for MultiPaxos {
             is_mistake: true,
         },
     ];
+    const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("voters", "membership"));
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["batch", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);
     // These are rules of Raft's log. Here a leader fills single slots, and new members count α slots later.

@@ -1,9 +1,11 @@
 //! Paxos as a [`Node`]: the start, the dispatch of events, and what must be on disk before each message is sent.
 
+use crate::paxos::Roles;
 use crate::paxos::{Change, Config, Disk, Message, Paxos, Timer, View, bugs, features};
+use splitbrain_core::node::workload::PlainWorkload;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NodeRole, NotDurable, PlantedBug,
-    Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_core::spec::picture::Votes;
 use splitbrain_families::consensus::{Consensus, ConsensusFact, Decree, Op};
@@ -195,6 +197,18 @@ impl Protocol for Paxos {
             return vec![("leaders_by_coin", "`leader_by_first_head` decides who proposes")];
         }
         vec![("toss_again", "`leader_by_first_head` is off")]
+    }
+
+    fn harness(config: &Config, _: u32) -> Harness {
+        let proposers = match config.roles {
+            Roles::Collocated => 1,
+            Roles::Apart(apart) => apart.proposers,
+        };
+        let about = "the clients propose values for one decree at a time";
+        let mut harness = Harness::default();
+        harness.plain_workload =
+            Some(PlainWorkload { about, mix: &[("propose", 1)], keys: Some(1), single_clients: Some(proposers) });
+        harness
     }
 
     fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {

@@ -3,8 +3,8 @@
 use crate::raft::{Bug, Change, Config, Disk, Message, Raft, Reads, Role, Timer, View, bugs, features};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, PlantedBug,
-    Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, MemberKeys, Nanos, Need, Node, NodeId, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_core::spec::picture::Votes;
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, ReplicatedLog, Term};
@@ -209,6 +209,7 @@ impl Protocol for Raft {
     const ABOUT: &'static str = "a replicated log with a strong leader: elections, replication, sessions";
     const SOURCE: &'static str = "Ongaro & Ousterhout 2014 (extended version), sections 5 to 8; Ongaro's thesis 2014";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("voters", "membership"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&[
         "batch",
         "bugs",

@@ -62,6 +62,7 @@ mod state;
 mod surveys;
 mod turns;
 mod waits;
+mod workload;
 
 pub use bugs::Bug;
 pub use message::{Beat, Message};

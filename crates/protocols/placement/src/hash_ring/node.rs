@@ -3,11 +3,12 @@
 
 use crate::families::placement::{Op, Placement, PlacementFact, Scheme, Status};
 use crate::hash_ring::turns::Turns;
+use crate::hash_ring::workload::{MEASURE_NEEDS, PLAIN_WORKLOAD};
 use crate::hash_ring::{Change, Config, Disk, HashRing, Look, Message, Timer, bugs, features};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
-    BugCount, Context, Delays, Fact, Feature, Nanos, Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, Record,
-    RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Delays, Fact, Feature, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_parts::settings::check_times;
 
@@ -118,6 +119,7 @@ impl Protocol for HashRing {
         "Karger et al. 1997, sections 3 and 4; DeCandia et al. 2007 (Dynamo), sections 4.2, 4.3 and 4.8.1";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const USES_SALT: bool = true;
+    const MEMBERS: Option<MemberKeys> = Some(MemberKeys::requested("members"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
@@ -137,6 +139,13 @@ impl Protocol for HashRing {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    fn harness(_: &Config, _: u32) -> Harness {
+        let mut harness = Harness::default();
+        harness.plain_workload = Some(PLAIN_WORKLOAD);
+        harness.measure_needs = MEASURE_NEEDS;
+        harness
     }
 
     fn named_nodes(config: &Config, _: u32) -> Vec<NodeRole> {

@@ -6,9 +6,9 @@ use crate::hash_table::config::rounds_to_all;
 use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, constraints, features};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, Node, NodeId,
-    NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, SortedSet,
-    StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, MemberKeys, Nanos, Need,
+    Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap,
+    SortedSet, StateConstraint, schema_of,
 };
 use splitbrain_families::store::Op;
 use splitbrain_parts::quorum::{Tally, majority};
@@ -199,6 +199,7 @@ impl Protocol for HashTable {
         is_mistake: true,
     }];
     const USES_SALT: bool = true;
+    const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("members", "administrator"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;

@@ -198,6 +198,13 @@ impl<L: Layout> Protocol for ViewNode<L> {
         harness
     }
 
+    /// The usual three view servers would leave a cluster of three no node for the data.
+    fn complete_config(config: &mut serde_json::Map<String, serde_json::Value>, nodes: u32) {
+        if nodes == 3 {
+            config.entry("view_servers").or_insert(1.into());
+        }
+    }
+
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {
         let shared = L::shared(config);
         shared.check(nodes)?;

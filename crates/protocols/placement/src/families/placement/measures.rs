@@ -12,9 +12,8 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
     Measure {
         info: MeasureInfo {
             name: IMBALANCE,
-            about: "The standard deviation of the number of keys that a member owns, divided by the mean. The default \
-                    mix has joins and leaves, whose rings count too: `--set mix.survey=1` avoids them. A \
-                    small `config.keys` adds an imbalance of its own",
+            about: "The standard deviation of the number of keys that a member owns, divided by the mean. If the \
+                    members change, each of their rings counts. A small `config.keys` adds an imbalance of its own",
             title: "standard deviation of a node's load / mean",
             unit: Unit::Number,
             is_root: true,
@@ -25,9 +24,7 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
     Measure {
         info: MeasureInfo {
             name: MOVED,
-            about: "The share of the keys whose owner changes with the first join, leave or eviction. It needs \
-                    `join` or `leave` in `workload.mix`, or a crash and `config.evict_after`. Unless `config.members` \
-                    leaves a node out, the first change cannot be a join",
+            about: "The share of the keys whose owner changes with the first join, leave or eviction",
             title: "keys moved",
             unit: Unit::Share,
             is_root: false,

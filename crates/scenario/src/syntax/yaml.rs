@@ -1,8 +1,9 @@
 //! Reads YAML into the same values and positions as JSON.
 //!
-//! Only `true`, `false`, `null`, `~` and the numbers of JSON are no text, so `no`, `010` and `1:30` stay as written.
+//! Only `true`, `false`, `null`, `~` and decimal numbers are no text, so `no`, `010` and `1:30` stay as written.
 
-use super::place::{DuplicateKey, Inside, Tree};
+use super::Document;
+use super::place::{Cursor, Inside, Tree};
 use super::verbatim::reaches_program;
 use crate::{Problem, ProblemKind};
 use saphyr_parser::{Event, Parser, ScalarStyle, Span, StrInput};
@@ -19,12 +20,6 @@ const COPIED_BYTES_MAX: usize = 1 << 22;
 /// What a value costs besides its text.
 const BYTES_PER_VALUE: usize = 32;
 
-pub(super) struct Document {
-    pub value: Value,
-    pub tree: Tree,
-    pub twice: Vec<DuplicateKey>,
-}
-
 /// Reads a text with one document.
 pub(super) fn read(text: &str) -> Result<Document, Problem> {
     if text.len() > BYTES_MAX {
@@ -34,19 +29,21 @@ pub(super) fn read(text: &str) -> Result<Document, Problem> {
     let start = text.len() - text.trim_start_matches('\u{feff}').len();
     let offsets = text[start..].char_indices().map(|(at, _)| start + at).chain([text.len()]).collect();
     let events = Parser::new_from_str(&text[start..]);
-    let mut reader = Reader { events, offsets, anchors: SortedMap::new(), copied: 0, twice: Vec::new() };
+    let mut reader = Reader { events, offsets, anchors: SortedMap::new(), copied: 0, cursor: Cursor::new(text) };
 
     let mut first = None;
     loop {
         match reader.next()? {
             (Event::StreamEnd, _) => break,
             (Event::StreamStart | Event::DocumentStart(_) | Event::DocumentEnd, _) => {}
+            // A last line `---` begins a document without content.
+            (Event::Scalar(text, ScalarStyle::Plain, ..), at) if first.is_some() && is_empty(&text, &at) => {}
             (_, at) if first.is_some() => return Err(wrong(at, "found a second document, expected one in each file")),
-            (event, at) => first = Some(reader.value(event, at, "", 0)?),
+            (event, at) => first = Some(reader.value(event, at, Context::default())?),
         }
     }
     let Parsed { value, tree, .. } = first.ok_or_else(|| wrong(0..1, "the file is empty"))?;
-    Ok(Document { value, tree, twice: reader.twice })
+    Ok(Document { value, tree, duplicates: reader.cursor.duplicates })
 }
 
 #[derive(Clone)]
@@ -59,13 +56,37 @@ struct Parsed {
     height: usize,
 }
 
+/// What the keys above a value say about it.
+#[derive(Clone, Copy, Default)]
+struct Context {
+    depth: usize,
+    /// Whether a program gets it as text.
+    is_for_program: bool,
+    /// Whether it is in `expect`.
+    is_expected: bool,
+    /// Whether an empty value would silently remove a limit or a time.
+    needs_value: bool,
+}
+
+impl Context {
+    fn within(self, key: &str) -> Context {
+        const TIMES: [&str; 7] = ["at", "for", "until", "every", "after", "at_most", "at_least"];
+        Context {
+            depth: self.depth + 1,
+            is_for_program: self.is_for_program || reaches_program(key),
+            is_expected: self.is_expected || key == "expect",
+            needs_value: self.is_expected || TIMES.contains(&key) && !self.is_for_program,
+        }
+    }
+}
+
 struct Reader<'t> {
     events: Parser<'t, StrInput<'t>>,
     /// The position in bytes of each character, and of the end.
     offsets: Vec<usize>,
     anchors: SortedMap<usize, Parsed>,
     copied: usize,
-    twice: Vec<DuplicateKey>,
+    cursor: Cursor<'t>,
 }
 
 impl<'t> Reader<'t> {
@@ -85,7 +106,8 @@ impl<'t> Reader<'t> {
     }
 
     /// Reads the value that begins with this event.
-    fn value(&mut self, event: Event, at: Range<usize>, path: &str, depth: usize) -> Result<Parsed, Problem> {
+    fn value(&mut self, event: Event, at: Range<usize>, context: Context) -> Result<Parsed, Problem> {
+        let depth = context.depth;
         let (parsed, anchor) = match event {
             Event::Scalar(.., Some(_)) | Event::SequenceStart(_, Some(_)) | Event::MappingStart(_, Some(_)) => {
                 return Err(wrong(at, "found a tag, expected a plain value: quotes make it a text"));
@@ -93,13 +115,20 @@ impl<'t> Reader<'t> {
             Event::SequenceStart(..) | Event::MappingStart(..) if depth >= DEPTH_MAX => return Err(too_deep(at)),
             Event::Alias(anchor) => return self.alias(anchor, at, depth),
 
+            Event::Scalar(text, ScalarStyle::Plain, ..) if context.needs_value && is_empty(&text, &at) => {
+                let why = "the value is empty: write one, or remove the key";
+                return Err(Problem {
+                    at: Some(at.start.saturating_sub(1)..at.start),
+                    ..Problem::at(&self.cursor.path, why)
+                });
+            }
             Event::Scalar(text, style, anchor, None) => {
-                let value = if style == ScalarStyle::Plain { plain(&text, path) } else { text.as_ref().into() };
+                let value = if style == ScalarStyle::Plain { plain(&text, context) } else { text.as_ref().into() };
                 let tree = Tree { at: at.clone(), inside: Inside::Plain };
                 (Parsed { value, tree, bytes: BYTES_PER_VALUE + text.len(), height: 0 }, anchor)
             }
-            Event::SequenceStart(anchor, None) => (self.list(at.start, path, depth)?, anchor),
-            Event::MappingStart(anchor, None) => (self.object(at.start, path, depth)?, anchor),
+            Event::SequenceStart(anchor, None) => (self.list(at.start, context)?, anchor),
+            Event::MappingStart(anchor, None) => (self.object(at.start, context)?, anchor),
             _ => return Err(wrong(at, "the file ends too early")),
         };
 
@@ -131,7 +160,7 @@ impl<'t> Reader<'t> {
         Ok(())
     }
 
-    fn list(&mut self, start: usize, path: &str, depth: usize) -> Result<Parsed, Problem> {
+    fn list(&mut self, start: usize, context: Context) -> Result<Parsed, Problem> {
         let (mut values, mut trees) = (Vec::new(), Vec::<Tree>::new());
         let (mut bytes, mut height) = (BYTES_PER_VALUE, 0);
         loop {
@@ -140,7 +169,9 @@ impl<'t> Reader<'t> {
                 break;
             }
 
-            let item = self.value(event, at, &format!("{path}[{}]", values.len()), depth + 1)?;
+            let outer = self.cursor.enter(&format!("[{}]", values.len()), false);
+            let item = self.value(event, at, Context { depth: context.depth + 1, ..context })?;
+            self.cursor.path.truncate(outer);
             (bytes, height) = (bytes + item.bytes, height.max(item.height));
             values.push(item.value);
             trees.push(item.tree);
@@ -150,26 +181,41 @@ impl<'t> Reader<'t> {
         Ok(Parsed { value: values.into(), tree: Tree { at, inside: Inside::List(trees) }, bytes, height: height + 1 })
     }
 
-    fn object(&mut self, start: usize, path: &str, depth: usize) -> Result<Parsed, Problem> {
+    fn object(&mut self, start: usize, context: Context) -> Result<Parsed, Problem> {
         let (mut values, mut trees) = (Map::new(), SortedMap::new());
         let (mut bytes, mut height, mut end) = (BYTES_PER_VALUE, 0, start + 1);
+        let mut merged = Vec::new();
         loop {
-            let (key, key_at) = match self.next()? {
+            let (key, key_at, is_merge) = match self.next()? {
                 (Event::MappingEnd, _) => break,
-                (Event::Scalar(key, ..), at) => (key.into_owned(), at),
+                (Event::Scalar(key, style, ..), at) => {
+                    (key.to_string(), at, key == "<<" && style == ScalarStyle::Plain)
+                }
                 (_, at) => return Err(wrong(at, "expected a name as the key")),
             };
-            let path = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
-
+            let outer = self.cursor.enter(&key, true);
             let (event, at) = self.next()?;
-            let entry = self.value(event, at, &path, depth + 1)?;
+            let entry = self.value(event, at, context.within(&key))?;
             (bytes, height) = (bytes + key.len() + entry.bytes, height.max(entry.height));
             end = end.max(entry.tree.at.end);
 
-            values.insert(key.clone(), entry.value);
-            if let Some((first, _)) = trees.insert(key, (key_at.clone(), entry.tree)) {
-                self.twice.push(DuplicateKey { key: path, first: first.start, second: key_at });
+            if is_merge {
+                merged.extend(
+                    mappings(entry).ok_or_else(|| wrong(key_at, "expected a mapping after `<<`, or a list of them"))?,
+                );
+            } else {
+                values.insert(key.clone(), entry.value);
+                if let Some((first, _)) = trees.insert(key, (key_at.clone(), entry.tree)) {
+                    self.cursor.duplicate(first.start, key_at);
+                }
             }
+            self.cursor.path.truncate(outer);
+        }
+
+        // The mapping's own keys win, and then the first of the merged ones.
+        for (keys, positions) in merged {
+            keys.into_iter().for_each(|(key, value)| _ = values.entry(key).or_insert(value));
+            positions.into_iter().for_each(|(key, position)| _ = trees.entry(key).or_insert(position));
         }
 
         let tree = Tree { at: start..end, inside: Inside::Object(trees) };
@@ -177,17 +223,51 @@ impl<'t> Reader<'t> {
     }
 }
 
-/// Returns the meaning of a value without quotes.
-fn plain(text: &str, path: &str) -> Value {
+type Mapping = (Map<String, Value>, SortedMap<String, (Range<usize>, Tree)>);
+
+/// Returns what the merge key `<<` adds.
+fn mappings(Parsed { value, tree, .. }: Parsed) -> Option<Vec<Mapping>> {
+    let mapping = |(value, tree): (Value, Tree)| match (value, tree.inside) {
+        (Value::Object(keys), Inside::Object(positions)) => Some((keys, positions)),
+        _ => None,
+    };
+    match (value, &tree.inside) {
+        (Value::Array(values), Inside::List(trees)) => values.into_iter().zip(trees.clone()).map(mapping).collect(),
+        (value, _) => Some(vec![mapping((value, tree))?]),
+    }
+}
+
+/// The parser reports a missing value as `~` or as nothing, without a position of its own.
+fn is_empty(text: &str, at: &Range<usize>) -> bool {
+    text.is_empty() || text == "~" && at.is_empty()
+}
+
+/// Returns the meaning of a value without quotes. For a program, `3.20` is not `3.2`, and `True` is not `true`.
+fn plain(text: &str, context: Context) -> Value {
+    let value = plain_scalar(text);
+    if context.is_for_program && !value.is_null() && !value.is_string() && value.to_string() != text {
+        text.into()
+    } else {
+        value
+    }
+}
+
+/// Returns the meaning that YAML gives to a text without quotes.
+pub(crate) fn plain_scalar(text: &str) -> Value {
     match text {
         "" | "~" | "null" | "Null" | "NULL" => Value::Null,
         "true" | "True" | "TRUE" => true.into(),
         "false" | "False" | "FALSE" => false.into(),
-        _ => match text.parse::<Number>() {
-            // For a program, `3.20` is another version than `3.2`.
-            Ok(number) if number.to_string() == text || !reaches_program(path) => number.into(),
-            _ => text.into(),
-        },
+        _ => {
+            // Unlike JSON, YAML allows a plus sign, and a point without a digit on one side.
+            let (sign, digits) =
+                text.strip_prefix('-').map_or(("", text.strip_prefix('+').unwrap_or(text)), |rest| ("-", rest));
+            let has_digit = digits.trim_start_matches('.').starts_with(|c: char| c.is_ascii_digit());
+            let (before, after) =
+                (if digits.starts_with('.') { "0" } else { "" }, if digits.ends_with('.') { "0" } else { "" });
+            let number = has_digit.then(|| format!("{sign}{before}{digits}{after}").parse::<Number>().ok()).flatten();
+            number.map_or_else(|| text.into(), Value::Number)
+        }
     }
 }
 

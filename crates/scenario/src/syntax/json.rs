@@ -1,5 +1,7 @@
-//! The syntax of scenarios and similar files: JSON with comments and trailing commas, or YAML.
+//! Reads JSON with comments and trailing commas.
 
+use super::Document;
+use super::place::Tree;
 use crate::{Problem, ProblemKind};
 use jsonc_parser::tokens::Token;
 use jsonc_parser::{Scanner, ScannerOptions};
@@ -8,21 +10,9 @@ use serde_json::Value;
 use std::borrow::Cow;
 use std::ops::Range;
 
-/// Parses the text of a file, without the positions of errors that a scenario has.
-///
-/// # Errors
-/// If the text has another mistake.
-pub fn json_of<T: serde::de::DeserializeOwned>(text: &str) -> serde_json::Result<T> {
-    if is_yaml(text) {
-        let document = super::yaml::read(text).map_err(|problem| serde::de::Error::custom(problem.message))?;
-        return serde_json::from_value(document.value);
-    }
-    serde_json::from_str(&plain_json(text))
-}
-
 /// Replaces comments, trailing commas and unusual spaces by plain spaces. All other bytes keep their positions, and all
 /// mistakes stay for the parser.
-pub(super) fn plain_json(text: &str) -> Cow<'_, str> {
+pub(crate) fn plain_json(text: &str) -> Cow<'_, str> {
     // A caller may have read the file itself, with its byte order mark.
     let start = text.len() - text.trim_start_matches('\u{feff}').len();
     let mut scanner = Scanner::new(&text[start..], &ScannerOptions::default());
@@ -59,19 +49,13 @@ pub(super) fn plain_json(text: &str) -> Cow<'_, str> {
 }
 
 /// Parses the text of a file. The problem has the position at which the parser stopped.
-pub(super) fn parse_json(text: &str) -> Result<Value, Problem> {
-    if let Some(advice) = super::compose::advice(text) {
-        return Err(Problem::at("", advice));
-    }
-    if is_yaml(text) {
-        return super::yaml::read(text).map(|document| document.value);
-    }
+pub(super) fn read(text: &str) -> Result<Document, Problem> {
     let text = &*plain_json(text);
     let at = |at: usize, message: &str| Err(Problem { at: Some(at..at + 1), ..Problem::at("", message) });
     if text.trim().is_empty() {
         return at(0, "the file is empty: a scenario is a JSON object");
     }
-    if language_of(text) == Language::Toml {
+    if is_toml(text) {
         let example = r#"{ "protocol": "raft", "nodes": 3 }"#;
         let first = text.len() - text.trim_start().len();
         return at(first, &format!("this looks like TOML: expected YAML or JSON, such as {example}"));
@@ -94,42 +78,39 @@ pub(super) fn parse_json(text: &str) -> Result<Value, Problem> {
         Problem { at: Some(at..at + 1), ..problem }
     })?;
     super::verbatim::keep_spelling(&mut value, text, "");
-    match deserializer.end() {
-        Ok(()) => Ok(value),
-        Err(error) => {
-            let place = byte_at(text, error.line(), error.column());
-            at(place, habit(&text[place..]).unwrap_or("unexpected text after the JSON object"))
-        }
+    if let Err(error) = deserializer.end() {
+        let place = byte_at(text, error.line(), error.column());
+        return at(place, habit(&text[place..]).unwrap_or("unexpected text after the JSON object"));
     }
+
+    let (tree, duplicates) = Tree::of_json(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
+    Ok(Document { value, tree, duplicates })
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Language {
-    Json,
-    Yaml,
-    Toml,
-}
-
-/// The content decides, because standard input and links have no file name.
-pub(super) fn is_yaml(text: &str) -> bool {
-    language_of(text) == Language::Yaml
-}
-
-/// Recognises a language by the first line that is no comment.
-fn language_of(text: &str) -> Language {
+/// Returns the first line that is no comment of YAML.
+fn first_line(text: &str) -> &str {
     let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-    let line = lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default();
-    if line.starts_with("---") || line.starts_with("%YAML") || line.starts_with("- ") {
-        return Language::Yaml;
-    }
+    lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default()
+}
 
-    let name = line.trim_start_matches('[');
-    let rest = name.strip_prefix(|letter: char| letter.is_alphabetic() || letter == '$').unwrap_or_default();
-    match rest.trim_start_matches(|c: char| c.is_alphanumeric() || "_-.".contains(c)).trim_start().chars().next() {
-        Some(':') if name == line => Language::Yaml,
-        Some('=' | ']') if text.contains('=') => Language::Toml,
-        _ => Language::Json,
-    }
+fn is_toml(text: &str) -> bool {
+    let rest = first_line(text).trim_start_matches('[').strip_prefix(char::is_alphabetic).unwrap_or_default();
+    let rest = rest.trim_start_matches(|c: char| c.is_alphanumeric() || "_-.".contains(c)).trim_start();
+    rest.starts_with(['=', ']']) && text.contains('=')
+}
+
+/// Returns whether the errors of this reader help more than those of YAML.
+pub(super) fn is_meant(text: &str) -> bool {
+    first_line(text).starts_with(['{', '[', '/']) || first_line(text).is_empty() || is_toml(text)
+}
+
+/// Returns whether a text with a mistake in JSON can be flow YAML instead. YAML would take our comments, typographic
+/// quotes and a missing value for content.
+pub(super) fn may_be_yaml(text: &str) -> bool {
+    let is_comment = |line: &str| line.trim_start().starts_with("//") || line.contains(" // ") || line.contains("/*");
+    let is_foreign = text.lines().any(is_comment) || text.contains(['“', '”', '„', '‘', '’']);
+    let lacks_value = text.split("\":").skip(1).any(|rest| rest.trim_start().starts_with([',', '}']));
+    first_line(text).starts_with('{') && !is_foreign && !lacks_value
 }
 
 /// Names the cause of a syntax error that comes from another language, or from a word processor.

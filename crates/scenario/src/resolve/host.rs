@@ -5,20 +5,18 @@
 
 use crate::ScenarioFile;
 use serde_json::{Map, Value, json};
+use splitbrain_core::node::Revision;
 use splitbrain_core::node::host::{FIXED_CPU, HostRecord, LOCATIONS, shapes_runs};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 type Variables = BTreeMap<String, String>;
 
-/// The protocols whose nodes are the user's programs.
-pub(super) const WITH_PROGRAMS: [&str; 3] = ["servers", "maelstrom", "maelstrom-log"];
-
 /// The number of names in a path such as `package/part/module.py`, by which a search could find another file.
 const DEPTH_MAX: usize = 4;
 
 /// Adds the state of the recorded machines to the scenario of a failure file.
-pub(super) fn restore(record: &HostRecord, scenario: &mut Map<String, Value>) {
+pub(crate) fn restore(record: &HostRecord, scenario: &mut Map<String, Value>) {
     let Value::Object(config) = scenario.entry("config").or_insert(json!({})) else { return };
     let Value::Object(host) = config.entry("host").or_insert(json!({})) else { return };
 
@@ -89,7 +87,7 @@ fn namesakes<'a>(file: &'a Path, places: &'a [PathBuf]) -> impl Iterator<Item = 
 
 /// Programs saw the host's processor in earlier releases, and their runs depend on it.
 pub(super) fn keep_real_cpu(file: &mut ScenarioFile) {
-    if WITH_PROGRAMS.contains(&file.protocol.as_str()) && file.is_of_release() {
+    if file.written_by().is_some_and(|release| release <= Revision::Fourth) {
         file.config.entry("host").or_insert(json!({ "cpu": "real" }));
     }
 }

@@ -14,18 +14,18 @@ fn keys(path: &str) -> impl DoubleEndedIterator<Item = &str> {
 }
 
 /// Returns whether a path has one of these keys.
-pub(super) fn reaches_program(path: &str) -> bool {
+pub(crate) fn reaches_program(path: &str) -> bool {
     keys(path).any(|key| TEXTS.contains(&key) || WORDS.contains(&key))
 }
 
 /// Returns whether a path leads to a single text or word, in which brackets mean nothing.
-pub(super) fn is_text(path: &str) -> bool {
+pub(crate) fn is_text(path: &str) -> bool {
     let is_entry = keys(path).rev().skip(usize::from(!path.ends_with('+'))).any(reaches_program);
     is_entry || ["about", "source"].contains(&path)
 }
 
 /// Replaces such numbers in `value` by their `text`, unless they would be printed like that anyway.
-pub(super) fn keep_spelling(value: &mut Value, text: &str, path: &str) {
+pub(crate) fn keep_spelling(value: &mut Value, text: &str, path: &str) {
     let may_matter = reaches_program(path) || TEXTS.iter().chain(&WORDS).any(|key| text.contains(key));
     if may_matter
         && let Ok(parsed) = parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default())

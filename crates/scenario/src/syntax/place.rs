@@ -1,16 +1,16 @@
 //! Finds the position of each key in a text, and duplicate keys. serde reports which key is wrong, but only the
 //! position at which it stopped reading.
 
+use crate::Problem;
 use jsonc_parser::ast::Value as Syntax;
 use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
 use splitbrain_core::node::SortedMap;
-use splitbrain_engine::faults::declared::KINDS;
 use std::ops::Range;
 
 /// The positions of a JSON value and of everything in it.
 #[derive(Clone)]
-pub(super) struct Tree {
+pub(crate) struct Tree {
     /// The position of the value, as a range of bytes.
     pub at: Range<usize>,
     /// The content of the value.
@@ -18,46 +18,74 @@ pub(super) struct Tree {
 }
 
 #[derive(Clone)]
-pub(super) enum Inside {
+pub(crate) enum Inside {
     Plain,
     List(Vec<Tree>),
     Object(SortedMap<String, (Range<usize>, Tree)>),
 }
 
-/// A duplicate key in an object: its path and both positions.
-pub(super) struct DuplicateKey {
-    pub key: String,
-    pub first: usize,
-    pub second: Range<usize>,
+/// The path of the value that a reader is in, and the duplicate keys so far.
+pub(super) struct Cursor<'t> {
+    text: &'t str,
+    pub path: String,
+    pub duplicates: Vec<Problem>,
+}
+
+impl<'t> Cursor<'t> {
+    /// Finding the line of each further one would take quadratic time.
+    const DUPLICATES_MAX: usize = 1000;
+
+    pub fn new(text: &'t str) -> Self {
+        Cursor { text, path: String::new(), duplicates: Vec::new() }
+    }
+
+    /// Enters a key or, with brackets, an item. Returns the length to which the path must be cut afterwards.
+    pub fn enter(&mut self, step: &str, is_key: bool) -> usize {
+        let length = self.path.len();
+        self.path.extend((is_key && length > 0).then_some('.'));
+        self.path += step;
+        length
+    }
+
+    /// Notes that the key at the path occurs twice.
+    pub fn duplicate(&mut self, first: usize, second: Range<usize>) {
+        if self.duplicates.len() < Self::DUPLICATES_MAX {
+            let (line, _) = crate::error::line_and_column(self.text, first);
+            let message = format!("duplicate key; the first one is in line {line}");
+            self.duplicates.push(Problem { at: Some(second), ..Problem::at(&self.path, message) });
+        }
+    }
 }
 
 impl Tree {
-    /// Scans a text. Returns `None` if it is not valid JSON or YAML, or is nested too deeply.
-    pub fn of(text: &str) -> Option<(Tree, Vec<DuplicateKey>)> {
-        if super::syntax::is_yaml(text) {
-            return super::yaml::read(text).ok().map(|document| (document.tree, document.twice));
-        }
-        let plain = super::syntax::plain_json(text);
-        let syntax = parse_to_ast(&plain, &CollectOptions::default(), &ParseOptions::default()).ok()?.value?;
-        let mut twice = Vec::new();
-        Some((Tree::of_syntax(&syntax, "", &mut twice), twice))
+    /// Scans plain JSON. Returns `None` if it is invalid, or nested too deeply.
+    pub(super) fn of_json(text: &str) -> Option<(Tree, Vec<Problem>)> {
+        let syntax = parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default()).ok()?.value?;
+        let mut cursor = Cursor::new(text);
+        Some((Tree::of_syntax(&syntax, &mut cursor), cursor.duplicates))
     }
 
-    fn of_syntax(syntax: &Syntax, path: &str, twice: &mut Vec<DuplicateKey>) -> Tree {
+    fn of_syntax(syntax: &Syntax, cursor: &mut Cursor) -> Tree {
         let inside = match syntax {
             Syntax::Array(list) => {
-                let item = |(place, item)| Tree::of_syntax(item, &format!("{path}[{place}]"), twice);
+                let item = |(place, item)| {
+                    let outer = cursor.enter(&format!("[{place}]"), false);
+                    let tree = Tree::of_syntax(item, cursor);
+                    cursor.path.truncate(outer);
+                    tree
+                };
                 Inside::List(list.elements.iter().enumerate().map(item).collect())
             }
             Syntax::Object(object) => {
                 let mut keys: SortedMap<String, (Range<usize>, Tree)> = SortedMap::new();
                 for property in &object.properties {
                     let (key, at) = (property.name.as_str(), property.name.start()..property.name.end());
-                    let path = if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
+                    let outer = cursor.enter(key, true);
                     if let Some((first, _)) = keys.get(key) {
-                        twice.push(DuplicateKey { key: path.clone(), first: first.start, second: at.clone() });
+                        cursor.duplicate(first.start, at.clone());
                     }
-                    keys.insert(key.to_owned(), (at, Tree::of_syntax(&property.value, &path, twice)));
+                    keys.insert(key.to_owned(), (at, Tree::of_syntax(&property.value, cursor)));
+                    cursor.path.truncate(outer);
                 }
                 Inside::Object(keys)
             }
@@ -73,12 +101,7 @@ impl Tree {
         for (depth, step) in steps(path).enumerate() {
             // The keys of a flat fault are next to its kind, and not inside it.
             let beside = || outer.filter(|_| depth == 3 && path.starts_with("faults["))?.step(step);
-            let stray = || match (depth, step) {
-                (0, "faults") => self.step("events"),
-                (1, "for") => self.step("duration"),
-                (1, _) => self.step(step),
-                _ => None,
-            };
+            let stray = || self.step(step).filter(|_| depth == 1);
             let Some((key, value)) = here.step(step).or_else(beside).or_else(stray) else {
                 // Its verb can differ from its kind, and a key can stand outside of its section.
                 if depth == 2 && path.starts_with("faults[") || depth == 0 { continue } else { break }
@@ -89,36 +112,26 @@ impl Tree {
         at.clone()
     }
 
-    /// Removes the faults at these places, which ascend.
-    pub fn remove_faults(&mut self, places: &[usize]) {
-        let Inside::Object(keys) = &mut self.inside else { return };
-        let key = if keys.contains_key("faults") { "faults" } else { "events" };
-        if let Some((_, Tree { inside: Inside::List(faults), .. })) = keys.get_mut(key) {
-            places.iter().rev().for_each(|place| _ = faults.remove(*place));
+    /// Lets the path `to` lead to the position of `from`.
+    pub(super) fn relocate(&mut self, from: &str, to: &str) {
+        let (section, key) = from.rsplit_once('.').unwrap_or(("", from));
+        let Some((at, tree)) = self.get(section).and_then(|section| section.step(key)) else { return };
+        let (at, tree) = (at.clone(), tree.clone());
+
+        let (mut here, mut rest) = (self, steps(to).peekable());
+        while let Some(step) = rest.next() {
+            if !matches!(here.inside, Inside::Object(_)) {
+                here.inside = Inside::Object(SortedMap::new());
+            }
+            let Inside::Object(keys) = &mut here.inside else { return };
+            let inside = if rest.peek().is_some() { Inside::Plain } else { tree.inside.clone() };
+            here = &mut keys.entry(step.to_owned()).or_insert((at.clone(), Tree { at: tree.at.clone(), inside })).1;
         }
     }
 
     /// Returns whether a path exists.
     pub fn has(&self, path: &str) -> bool {
         self.get(path).is_some()
-    }
-
-    /// Returns the paths of lists where only an object is allowed. serde would assign the items of such a list to the
-    /// keys of the object in order.
-    pub fn lists_for_objects(&self) -> Vec<String> {
-        let list = |path: &str| matches!(self.get(path).map(|tree| &tree.inside), Some(Inside::List(_)));
-        let faults = match self.get("faults").map(|tree| &tree.inside) {
-            Some(Inside::List(faults)) => faults.len(),
-            Some(_) | None => 0,
-        };
-        // Next to other keys, a list is the subject of a flat fault.
-        let is_alone = |place: &usize| {
-            let fault = self.get(&format!("faults[{place}]")).map(|tree| &tree.inside);
-            matches!(fault, Some(Inside::Object(keys)) if keys.len() == 1)
-        };
-        let kinds = |place| KINDS.iter().map(move |kind| format!("faults[{place}].{}", kind.word));
-        let plain = ["", "network", "disk", "workload", "workload.mix", "run", "expect"].map(str::to_owned);
-        plain.into_iter().chain((0..faults).filter(is_alone).flat_map(kinds)).filter(|path| list(path)).collect()
     }
 
     fn get(&self, path: &str) -> Option<&Tree> {
@@ -153,7 +166,7 @@ mod tests {
     #[test]
     fn a_path_is_found_in_its_text() {
         let text = "{\n \"a\": { \"b\\\"\": [10, { \"c\": \"x]\" }],\n  \"dé\": true }, \"e\": 1.5e3 }\n";
-        let (tree, twice) = Tree::of(text).unwrap();
+        let (tree, twice) = Tree::of_json(text).unwrap();
         assert!(twice.is_empty());
         let at = |path: &str, of_key| line_and_column(text, tree.find(path, of_key).start);
         assert_eq!([at("", false), at("a", true), at("a", false)], [(1, 1), (2, 2), (2, 7)]);
@@ -168,15 +181,15 @@ mod tests {
 
     #[test]
     fn keys_that_stand_twice_are_seen_at_any_depth() {
-        let (_, twice) = Tree::of(r#"{"a": [1, {"b": 1, "c": 2, "b": 3}], "a": 1}"#).unwrap();
-        let found: Vec<_> = twice.iter().map(|t| (t.key.as_str(), t.first, t.second.start)).collect();
-        assert_eq!(found, [("a[1].b", 11, 27), ("a", 1, 37)]);
+        let (_, twice) = Tree::of_json(r#"{"a": [1, {"b": 1, "c": 2, "b": 3}], "a": 1}"#).unwrap();
+        let found: Vec<_> = twice.iter().map(|t| (t.key.as_str(), t.at.clone().unwrap().start)).collect();
+        assert_eq!(found, [("a[1].b", 27), ("a", 37)]);
     }
 
     #[test]
     fn what_is_no_json_is_given_up() {
         for text in ["", " ", "{", "[1", "\"x", r#"{"a"}"#, r#"{"a":"#, r#"{"a":1"#, &"[".repeat(100_000)] {
-            assert!(Tree::of(text).is_none(), "{}", &text[..text.len().min(20)]);
+            assert!(Tree::of_json(text).is_none(), "{}", &text[..text.len().min(20)]);
         }
     }
 }

@@ -13,7 +13,7 @@ use std::sync::{Mutex, PoisonError};
 const FILE_MAX: u64 = 1 << 28;
 
 /// Reads a file as text. The path must be UTF-8, because ids, results and the commands that repeat a run contain it.
-pub(super) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError> {
+pub(crate) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError> {
     if path.to_str().is_none() {
         return Err(ScenarioError::unread(origin, "the name of the file must be UTF-8: rename the file"));
     }
@@ -28,7 +28,7 @@ pub(super) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError
 }
 
 /// The path that means standard input.
-pub(super) const STDIN: &str = "-";
+pub(crate) const STDIN: &str = "-";
 
 /// Reads a file, or standard input for `-`, and converts its encoding and line ends. Stops at the length limit, because
 /// a device may never end.
@@ -58,14 +58,14 @@ pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
 }
 
 /// The run in a failure file.
-pub(super) struct RecordedRun {
+pub(crate) struct RecordedRun {
     /// The text of the scenario, with the seed of the failure.
     pub scenario: String,
     pub digest: Option<String>,
 }
 
 /// Returns `None` for any text but that of a failure file.
-pub(super) fn in_failure_file(text: &str) -> Option<RecordedRun> {
+pub(crate) fn in_failure_file(text: &str) -> Option<RecordedRun> {
     // Hunts parse a scenario for each seed, and must not do so twice.
     if !text.contains("\"milestones\"") {
         return None;
@@ -78,7 +78,7 @@ pub(super) fn in_failure_file(text: &str) -> Option<RecordedRun> {
         scenario.insert("seed".to_owned(), file.get("seed")?.clone());
     }
     if let Ok(record) = serde_json::from_value(file["host"].clone()) {
-        super::host::restore(&record, &mut scenario);
+        crate::resolve::host::restore(&record, &mut scenario);
     }
     let digest = file["digest"].as_str().map(str::to_owned);
     Some(RecordedRun { scenario: format!("{:#}\n", Value::Object(scenario)), digest })

@@ -1,0 +1,244 @@
+//! The words of a subject, and the rules for nodes and groups.
+//!
+//! ```text
+//! node   = [ "the" | "a" | "an" ] [ "node" | "nodes" ] ( NAME | "leader of" GROUP | "all others" ) [ "node" | "nodes" ]
+//! nodes  = node { [ "," | "and" ] node }
+//! groups = nodes { ( "|" | "/" | "from" | "vs" | "<->" ) nodes } | nodes "->" nodes
+//! ```
+//!
+//! Without one of these marks, `and` or a space separates the groups.
+
+use super::Refusal;
+use serde_json::{Value, json};
+use splitbrain_core::node::{NodeId, NodeRole};
+
+/// The words that end a list of nodes, because another rule has them.
+const RESERVED: &[&str] = &[
+    ",",
+    "|",
+    "->",
+    "and",
+    "from",
+    "vs",
+    "to",
+    "by",
+    "on",
+    "of",
+    "between",
+    "the",
+    "node",
+    "nodes",
+    "message",
+    "messages",
+    "links",
+    "clock",
+    "is",
+    "skew",
+    "skews",
+    "offset",
+    "jump",
+    "jumps",
+    "drift",
+    "drifts",
+    "freeze",
+    "freezes",
+    "back",
+    "backward",
+    "backwards",
+    "behind",
+    "slow",
+    "forward",
+    "ahead",
+    "fast",
+];
+
+/// The words of a subject that no rule has taken yet.
+pub(super) struct Words<'n> {
+    /// In reverse order.
+    rest: Vec<String>,
+    names: &'n [NodeRole],
+}
+
+/// What stands between two nodes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Mark {
+    Comma,
+    Space,
+    And,
+    Bar,
+    Arrow,
+}
+
+/// Nodes, split at the strongest mark between them.
+pub(super) struct Groups {
+    pub groups: Vec<Vec<String>>,
+    pub mark: Mark,
+}
+
+impl Groups {
+    /// Returns the text with other marks, within the groups and between them.
+    pub fn joined(&self, between: &str) -> String {
+        Vec::from_iter(self.groups.iter().map(|group| group.join(","))).join(between)
+    }
+}
+
+impl<'n> Words<'n> {
+    /// Splits a text, or a list of names or of groups.
+    pub fn of(subject: &Value, names: &'n [NodeRole]) -> Self {
+        let mut text = text_of(subject).replace("<->", " | ").replace("->", " -> ").replace(['|', '/'], " | ");
+        if text.contains(['[', '{', '(']) {
+            // Brackets only enclose a group.
+            let tight =
+                text.replace(['{', '('], "[").replace(['}', ')'], "]").replace("], [", "][").replace("],[", "][");
+            text = tight.replace("] [", "][").replace("][", " | ").replace(['[', ']'], " ");
+        }
+        let rest = text.replace(',', " , ").replace(" %", "%").split_whitespace().rev().map(str::to_owned).collect();
+        Words { rest, names }
+    }
+
+    pub fn peek(&self) -> Option<&str> {
+        self.rest.last().map(String::as_str)
+    }
+
+    fn is_name(&self, word: &str) -> bool {
+        self.names.iter().any(|role| role.name.eq_ignore_ascii_case(word))
+    }
+
+    /// Takes the next word if it is one of these, and no name in the cluster.
+    pub fn take(&mut self, any: &[&'static str]) -> Option<&'static str> {
+        let next = self.peek().filter(|next| !self.is_name(next))?;
+        let found = any.iter().find(|word| word.eq_ignore_ascii_case(next) && **word != "?")?;
+        self.rest.pop();
+        Some(found)
+    }
+
+    /// Takes a phrase only if all its words follow. Each is one of a list, and optional if that list has `?`.
+    pub fn take_phrase(&mut self, phrase: &[&[&'static str]]) -> bool {
+        let before = self.rest.clone();
+        let matches = phrase.iter().all(|any| self.take(any).is_some() || any.contains(&"?"));
+        if !matches {
+            self.rest = before;
+        }
+        matches
+    }
+
+    /// Takes a preposition, unless an amount follows it.
+    pub fn take_before_node(&mut self, preposition: &'static str) -> bool {
+        let precedes_amount = self.rest.iter().rev().nth(1).is_some_and(|next| self.is_amount(next));
+        !precedes_amount && self.take(&[preposition]).is_some()
+    }
+
+    fn is_amount(&self, word: &str) -> bool {
+        word.starts_with(|first: char| first.is_ascii_digit() || "+-.".contains(first))
+            && word != "->"
+            && !self.is_name(word)
+    }
+
+    /// Takes an amount such as `20%` or `-2s`, perhaps after one of these prepositions. Returns both.
+    pub fn amount(&mut self, prepositions: &[&'static str]) -> Option<(Option<&'static str>, String)> {
+        let has_preposition =
+            self.rest.last().is_some_and(|next| prepositions.iter().any(|it| it.eq_ignore_ascii_case(next)));
+        self.rest.iter().rev().nth(has_preposition.into()).filter(|word| self.is_amount(word))?;
+        Some((self.take(prepositions), self.rest.pop()?))
+    }
+
+    /// Takes one node, or leaves all words if none follows.
+    fn node(&mut self) -> Option<String> {
+        let before = self.rest.clone();
+        // `a` is an article only in front of a word such as `follower`. Anywhere else it is a name.
+        let precedes_noun = self.rest.iter().rev().nth(1).is_some_and(|next| {
+            let is_noun = next.starts_with(char::is_alphabetic) && next.parse::<NodeId>().is_err();
+            is_noun && (next == "node" || !RESERVED.contains(&next.as_str()))
+        });
+        self.take(if precedes_noun { &["the", "a", "an"] } else { &["the"] });
+        self.take(&["node", "nodes"]);
+
+        if self.take_phrase(&[&["all"], &["others"]]) {
+            return Some("others".to_owned());
+        }
+        let is_free = |word: &str| {
+            word.starts_with(|c: char| c.is_alphabetic() || c == '_')
+                && !RESERVED.contains(&word.to_lowercase().as_str())
+        };
+        let Some(mut name) = self.peek().filter(|word| self.is_name(word) || is_free(word)).map(str::to_owned) else {
+            self.rest = before;
+            return None;
+        };
+        self.rest.pop();
+
+        if name.eq_ignore_ascii_case("leader") && self.rest.len() > 1 && self.take(&["of"]).is_some() {
+            name = format!("leader of {}", self.rest.pop()?);
+        }
+        self.take(&["node", "nodes"]);
+        Some(name)
+    }
+
+    /// Takes nodes and the marks between them, up to the `strongest` mark.
+    pub fn groups(&mut self, strongest: Mark) -> Result<Groups, Refusal> {
+        let mut nodes = vec![(Mark::Comma, self.node().ok_or_else(|| self.no_node())?)];
+        loop {
+            let before = self.rest.clone();
+            let mark = match (self.take(&[","]), self.take(&["and", "|", "from", "vs", "->"])) {
+                (_, Some("and")) => Mark::And,
+                (_, Some("->")) => Mark::Arrow,
+                (_, Some(_)) => Mark::Bar,
+                (Some(_), None) => Mark::Comma,
+                (None, None) => Mark::Space,
+            };
+            match (mark <= strongest).then(|| self.node()).flatten() {
+                Some(node) => nodes.push((mark, node)),
+                None => {
+                    self.rest = before;
+                    break;
+                }
+            }
+        }
+
+        let mark = nodes.iter().map(|(mark, _)| *mark).max().unwrap_or(Mark::Comma);
+        if mark == Mark::Arrow && nodes.iter().filter(|(other, _)| *other >= Mark::Bar).count() > 1 {
+            return Err("found several links, expected one `->` in each fault".into());
+        }
+        let groups = nodes.chunk_by(|_, (next, _)| *next < mark || mark == Mark::Comma);
+        Ok(Groups { groups: groups.map(|group| group.iter().map(|(_, node)| node.clone()).collect()).collect(), mark })
+    }
+
+    /// Takes a list of nodes, and returns it as a target.
+    pub fn target(&mut self) -> Result<Value, Refusal> {
+        Ok(target_of(&self.groups(Mark::And)?.groups.concat()))
+    }
+
+    /// Checks that every word has been used.
+    pub fn end(&self) -> Result<(), Refusal> {
+        self.peek().map_or(Ok(()), |word| Err(format!("`{word}` has no meaning here").into()))
+    }
+
+    fn no_node(&self) -> Refusal {
+        let number = self.rest.iter().rev().take(2).find(|word| word.parse::<u32>().is_ok());
+        match (number, self.peek()) {
+            (Some(number), _) => format!(
+                "`{number}` could be a node or a number of nodes: expected names such as `n1,n2`, `random` or `minority`"
+            ),
+            (None, Some(word)) => format!("found `{word}`, expected a target such as `n1` or `leader`"),
+            (None, None) => "it does not say which nodes: expected a target such as `n1` or `leader`".to_owned(),
+        }
+        .into()
+    }
+}
+
+/// Returns one name, or a list of them.
+pub(super) fn target_of(nodes: &[String]) -> Value {
+    if let [only] = nodes { json!(only) } else { json!(nodes) }
+}
+
+fn text_of(subject: &Value) -> String {
+    match subject {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        Value::Array(items) => {
+            let has_groups =
+                items.iter().any(|item| item.is_array() || item.as_str().is_some_and(|it| it.contains(',')));
+            Vec::from_iter(items.iter().map(text_of)).join(if has_groups { " | " } else { "," })
+        }
+        other => other.to_string(),
+    }
+}
