@@ -6,6 +6,7 @@
 //! | module | content |
 //! |---|---|
 //! | `process`, `causes` | the failures and repairs; their states, in groups with exact probabilities |
+//! | `layouts` | the scenarios with the rates and the load of the options |
 //! | `cluster`, `healthy` | the runs of a scenario; those without failures |
 //! | `incident`, `stratum`, `survey` | the cost of one state, of one group, and of all |
 //! | `direct` | plain runs, for frequent failures |
@@ -22,6 +23,7 @@ mod draws;
 mod estimate;
 mod healthy;
 mod incident;
+mod layouts;
 mod measure;
 mod process;
 mod results;
@@ -31,5 +33,6 @@ mod textbook;
 
 pub use cluster::{Cluster, Stop};
 pub use estimate::Interval;
+pub use layouts::{CommonLoad, GivenRates};
 pub use measure::{Method, Options, Progress, measure};
 pub use results::{Copies, Durability, Nines, Row, YEAR, ZoneLatency};
