@@ -14,19 +14,44 @@ use splitbrain_scenario::Runnable;
 pub struct Account {
     story: Vec<Sentence>,
     aliases: Option<String>,
+    /// `None` if the scenario has its own, or if the protocol has only one.
+    workload: Option<Workload>,
     /// The time at which the clients had no operations left, if a fault lasted longer.
     ran_out: Option<Nanos>,
     pub(crate) examined: Examined,
+}
+
+/// A workload that the scenario has not spelled out.
+struct Workload {
+    name: &'static str,
+    about: &'static str,
+}
+
+impl Workload {
+    fn of(ready: &dyn Runnable) -> Option<Self> {
+        let (plain, scenario) = (ready.harness().plain_workload?, ready.scenario());
+        let (file, workload) = (&scenario.file, &scenario.file.workload);
+        if !scenario.has_plain_workload() {
+            let is_demanding =
+                workload.mix.is_empty() && !workload.is_open() && workload.script.is_none() && file.schedule.is_none();
+            return is_demanding
+                .then_some(Workload { name: "demanding", about: "the clients mix all operations, as in every test" });
+        }
+        let goes_on = plain.single_clients.is_some() && !workload.once;
+        Some(Workload { name: "plain", about: if goes_on { "one decision follows the other" } else { plain.about } })
+    }
 }
 
 impl Account {
     /// Completes the summary of a run.
     pub fn of(ready: &dyn Runnable, summary: &Summary, story: &Story, examined: Examined) -> Self {
         let is_whole = matches!(summary.ending, Ending::Completed | Ending::Stalled(_));
+        let file = &ready.scenario().file;
         Account {
             story: story.lines(),
             aliases: aliases(&ready.harness()),
-            ran_out: summary.ran_out(story, ready.scenario().file.run.length).filter(|_| is_whole),
+            workload: Workload::of(ready),
+            ran_out: summary.ran_out(story, file.run.length).filter(|_| is_whole && !file.workload.once),
             examined,
         }
     }
@@ -45,6 +70,10 @@ impl Account {
         self.aliases.iter().cloned().collect()
     }
 
+    pub(crate) fn workload(&self) -> Vec<String> {
+        self.workload.iter().map(|Workload { name, about }| format!("{name}: {about}")).collect()
+    }
+
     /// Says if the clients have missed a part of the faults.
     pub(crate) fn of_clients(&self) -> Vec<String> {
         let Some(time) = self.ran_out else { return Vec::new() };
@@ -59,6 +88,9 @@ impl Account {
         report["story"] = self.story.iter().map(as_json).collect();
         self.examined.add_to(report);
 
+        if let Some(workload) = &self.workload {
+            report["workload"] = json!(workload.name);
+        }
         if let Some(time) = self.ran_out {
             report["clients"]["ran_out_ns"] = json!(time.0);
         }

@@ -68,6 +68,7 @@ pub fn text_with(
     section(&mut lines, "names", account.names());
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
+    section(&mut lines, "workload", account.workload());
     section(&mut lines, "clients", clients(scenario, finished, account));
     section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
