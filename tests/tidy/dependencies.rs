@@ -22,9 +22,11 @@ fn every_dependency_says_why_it_is_there() {
     }
 }
 
-/// Returns the first name of each path after `crate::`, including those in `crate::{one, two}`.
+/// Returns the module of each path after `crate::`, including those in `crate::{one, two}`. The folders `commands` and
+/// `shared` do not count.
 fn imports(text: &str) -> BTreeSet<String> {
     let text: String = code(text).map(|(_, line)| line).collect();
+    let text = text.replace("crate::commands::", "crate::").replace("crate::shared::", "crate::");
     let mut found = BTreeSet::new();
     for rest in text.split("crate::").skip(1) {
         let paths = match rest.strip_prefix('{') {
@@ -42,7 +44,11 @@ fn imports(text: &str) -> BTreeSet<String> {
 fn the_modules_of_the_command_line_form_no_cycle() {
     let mut left: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (file, text) in source_of(&["cli"]) {
-        let module = file.trim_start_matches("crates/cli/src/").split(['/', '.']).next().unwrap();
+        let path = file.trim_start_matches("crates/cli/src/");
+        assert!(!path.starts_with("shared/") || !text.contains("crate::commands"), "{file} imports a command");
+
+        let module =
+            path.trim_start_matches("commands/").trim_start_matches("shared/").split(['/', '.']).next().unwrap();
         left.entry(module.to_owned()).or_default().extend(imports(&text).into_iter().filter(|used| used != module));
     }
     assert!(left["dispatch"].contains("sweep"), "the imports were not understood");

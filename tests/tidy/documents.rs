@@ -152,7 +152,7 @@ fn links_lead_to_files_and_headings() {
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
-/// Paths such as `cli/src/run.rs` may be relative to `crates/`.
+/// Paths such as `cli/src/commands/run.rs` may be relative to `crates/`.
 #[test]
 fn documents_name_files_that_exist() {
     for (name, text) in documents() {
@@ -223,7 +223,7 @@ fn the_concepts_show_the_scenario_that_the_readme_runs() {
 #[test]
 fn the_concepts_list_the_terms_that_explain_knows() {
     // The glossary is private, so this reads the first name of each term from its source.
-    let glossary = read(&root().join("crates/cli/src/glossary.rs"));
+    let glossary = read(&root().join("crates/cli/src/commands/explain/glossary.rs"));
     let known: Vec<&str> = glossary.split("    term(").skip(1).filter_map(|term| term.split('"').nth(1)).collect();
 
     let page = read(&root().join("docs/concepts.md"));

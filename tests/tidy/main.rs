@@ -191,15 +191,20 @@ fn no_value_of_a_run_travels_in_a_thread_local() {
 fn output_has_one_way_out() {
     const DRIVER: &str = "crates/servers/src/drivers/command.rs";
     // These write only to the memory of a private namespace.
-    const NAMESPACE: &str = "crates/cli/src/travel/namespace.rs";
-    const UNPACK: &str = "crates/cli/src/travel/packed/unpack.rs";
+    const NAMESPACE: &str = "crates/cli/src/shared/travel/namespace.rs";
+    const UNPACK: &str = "crates/cli/src/shared/travel/packed/unpack.rs";
     const WAYS: &[(&str, &[&str])] = &[
         ("println!(", &[]),
         (" print!(", &[]),
         // `exec` passes on the bytes of its program unchanged.
         (
             "io::stdout()",
-            &["crates/host/src/exec/streams.rs", "crates/cli/src/output.rs", "crates/cli/src/dispatch.rs", DRIVER],
+            &[
+                "crates/host/src/exec/streams.rs",
+                "crates/cli/src/shared/output.rs",
+                "crates/cli/src/dispatch.rs",
+                DRIVER,
+            ],
         ),
         // These files report panics, the seeds that cause them, and the numbers of a test that passes.
         (
@@ -207,7 +212,7 @@ fn output_has_one_way_out() {
             &[
                 "src/cli.rs",
                 "crates/host/src/exec/streams.rs",
-                "crates/cli/src/output.rs",
+                "crates/cli/src/shared/output.rs",
                 "crates/engine/src/cluster/panics.rs",
                 "crates/search/src/sweep/seed.rs",
                 "crates/simple/src/cluster.rs",
@@ -230,11 +235,23 @@ fn output_has_one_way_out() {
         // Results that resume are appended to their files.
         (
             "OpenOptions",
-            &["crates/cli/src/write.rs", "crates/experiment/src/resume.rs", "crates/results/src/writer.rs", UNPACK],
+            &[
+                "crates/cli/src/shared/write.rs",
+                "crates/experiment/src/resume.rs",
+                "crates/results/src/writer.rs",
+                UNPACK,
+            ],
         ),
         // Reports must join their lines with `escape::joined`. The listed files join complete texts, or data that is
         // not printed.
-        (r#"join("\n")"#, &["crates/cli/src/explain.rs", "crates/cli/src/output.rs", "crates/cli/src/trace.rs"]),
+        (
+            r#"join("\n")"#,
+            &[
+                "crates/cli/src/commands/explain.rs",
+                "crates/cli/src/shared/output.rs",
+                "crates/cli/src/commands/trace.rs",
+            ],
+        ),
     ];
     for (file, text) in source() {
         let above = ["crates/cli/src/", "crates/report/src/"].iter().any(|folder| file.starts_with(folder));
@@ -242,7 +259,7 @@ fn output_has_one_way_out() {
             for (way, allowed) in WAYS.iter().filter(|(way, _)| above || !way.starts_with("join")) {
                 assert!(
                     !line.contains(way) || allowed.contains(&file.as_str()),
-                    "{file}:{number}: {way}: see cli/output.rs"
+                    "{file}:{number}: {way}: see cli/src/shared/output.rs"
                 );
             }
         }

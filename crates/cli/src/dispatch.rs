@@ -2,17 +2,18 @@
 
 use crate::args::{Cli, Command, Described};
 use crate::bundle::{Bundle, Next};
-use crate::campaign::Invocation;
-use crate::catalog::Catalog;
-use crate::doing::take_command;
-use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
-use crate::write::{NewFile, write_files};
-use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, play, provenance, replay, run,
-    shrink, signals, sweep, trace, travel, validate, view,
+use crate::commands::{
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, play, replay, run, shrink,
+    sweep, trace, validate, view,
 };
 #[cfg(feature = "charts")]
-use crate::{chart, claims, profile};
+use crate::commands::{chart, claims, profile};
+use crate::shared::campaign::Invocation;
+use crate::shared::catalog::Catalog;
+use crate::shared::doing::take_command;
+use crate::shared::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
+use crate::shared::write::{NewFile, write_files};
+use crate::shared::{provenance, signals, travel};
 use clap::FromArgMatches;
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
@@ -54,7 +55,7 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
     signals::install();
     bundle.version.into_iter().for_each(provenance::set_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
-    let progress = (!cli.quiet).then_some(crate::progress::show_slow_start as _);
+    let progress = (!cli.quiet).then_some(crate::shared::progress::show_slow_start as _);
     let stored = moved.as_ref().map_or(&[][..], |moved| std::slice::from_ref(&moved.failure));
     let tries_start = moved.as_ref().is_none_or(|moved| !moved.is_packed);
     let catalog = Catalog { entries, built_in: bundle.files, stored, tries_start, needs_programs: true, progress };
@@ -134,9 +135,9 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
         Command::Cause(args) => cause::run(catalog, args, cli.quiet),
         Command::Replay(args) => replay::run(catalog, args),
         #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-        Command::Inspect(args) => crate::inspect::run(catalog, args, cli.quiet),
+        Command::Inspect(args) => crate::commands::inspect::run(catalog, args, cli.quiet),
         #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-        Command::Pack(args) => crate::pack::run(catalog, args),
+        Command::Pack(args) => crate::commands::pack::run(catalog, args),
         #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
         Command::Inspect(_) | Command::Pack(_) => Err(Failure::Bad("this command needs Linux on x86-64".to_owned())),
         Command::Hunt(args) => hunt::run(catalog, args, typed, cli.quiet),
@@ -149,7 +150,7 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
         #[cfg(feature = "charts")]
         Command::Profile(args) => profile::run(catalog, args, cli.quiet),
         #[cfg(feature = "charts")]
-        Command::Nines(args) => crate::nines::run(catalog, args, cli.quiet),
+        Command::Nines(args) => crate::commands::nines::run(catalog, args, cli.quiet),
         #[cfg(not(feature = "charts"))]
         Command::Chart(_) | Command::Nines(_) | Command::Claims(_) | Command::Profile(_) => Err(Failure::Bad(
             "this program was built without charts: enable the feature `charts` of splitbrain-base".to_owned(),

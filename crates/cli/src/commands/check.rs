@@ -1,0 +1,78 @@
+//! `check`: checks recorded histories against a consistency model.
+
+use crate::args::{CheckArgs, Converted};
+use crate::shared::output::{Failure, print, print_data, say};
+use crate::shared::progress::Progress;
+use crate::shared::signals::{EXIT_CODE, unless_interrupted};
+use crate::shared::write::{NewFile, write_files};
+use serde_json::json;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_report::check::Checked;
+use splitbrain_report::checker::{HistoryFile, histories};
+use splitbrain_report::consistency;
+use splitbrain_scenario::VerdictKind;
+use std::path::Path;
+
+pub(crate) fn run(args: &CheckArgs, quiet: bool) -> Result<u8, Failure> {
+    if args.models {
+        return print(&joined(consistency::models())).map(|()| 0);
+    }
+
+    let mut files = Vec::new();
+    for path in &args.files {
+        files.extend(histories(path, &|warning| say(&format!("warning: {warning}"))).map_err(Failure::Bad)?);
+    }
+    let single =
+        [("--html", args.html.is_some()), ("--dot", args.dot.is_some()), ("--convert", args.convert.is_some())];
+    if let Some((option, _)) = single.iter().find(|(_, is_given)| *is_given && files.len() > 1) {
+        return Err(Failure::Bad(format!("{option} shows one history, so name only one file")));
+    }
+
+    let mut worst = VerdictKind::Pass;
+    let mut all = Vec::new();
+    let mut code = None;
+    for path in &files {
+        let (file, options) = (path.clone(), CheckArgs { files: Vec::new(), ..args.clone() });
+        let Some(result) = unless_interrupted(move || one(&file, &options, quiet)) else {
+            // The results of earlier files remain valid.
+            say(&format!("interrupted: {} is undecided", path.display()));
+            code = Some(EXIT_CODE);
+            break;
+        };
+        let Some(Checked { kind, lines, json }) = result? else { continue };
+        worst = if kind.badness() > worst.badness() { kind } else { worst };
+        if args.json { all.push(json) } else { print(&joined(lines))? }
+    }
+    if args.json {
+        print_data(&format!("{:#}\n", json!(all)))?;
+    }
+    Ok(code.unwrap_or(worst.exit_code()))
+}
+
+/// Checks one history and writes its files. Returns `None` after converting it instead.
+fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Failure> {
+    let mut progress = Progress::new(quiet);
+    let options = args.options();
+    let file = HistoryFile::read(path, &options, &mut |state| progress.say(state));
+    let file = file.inspect_err(|_| progress.clear()).map_err(Failure::Bad)?;
+
+    if let Some(text) = args.convert.and_then(|format| file.converted(format == Converted::Jsonl)) {
+        progress.clear();
+        for remark in file.remarks() {
+            say(&remark);
+        }
+        return print_data(&text).map(|()| None);
+    }
+
+    let checked = file.check(&mut |state| progress.say(state));
+    progress.clear();
+    let checked = checked.map_err(Failure::Bad)?;
+
+    if let (Some(path), Some(graph)) = (&args.dot, &checked.graph) {
+        write_files(&[NewFile::text(path.clone(), graph)])?;
+    }
+    if let (Some(path), Some(page)) = (&args.html, &checked.page) {
+        write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
+    }
+    Ok(Some(checked.report))
+}

@@ -1,0 +1,164 @@
+//! `explore`: searches every order of events in a small cluster.
+
+use crate::args::ExploreArgs;
+use crate::shared::catalog::Catalog;
+use crate::shared::output::{Failure, print, print_json, say};
+use crate::shared::progress::Progress;
+use crate::shared::provenance::stamped;
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::workers::threads;
+use crate::shared::write::{NewFile, write_files};
+use crate::shared::{read, set_aside};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::units::Size;
+use splitbrain_registry::{Entry, find};
+use splitbrain_report::explored::{counterexample, json_with, text_with};
+use splitbrain_report::scenario;
+use splitbrain_scenario::VerdictKind::Unmet;
+use splitbrain_search::explore::{Ended, Exploration, Explored, Limits, Options};
+use sysinfo::{MemoryRefreshKind, System};
+
+pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<u8, Failure> {
+    let overrides: Vec<String> = args.planted.as_override().into_iter().chain(args.set.iter().cloned()).collect();
+    let scenario = read::scenario_of_size(catalog, &args.scenario, &overrides, |entry| entry.explored_size)?;
+    let entry = find(catalog.entries, &scenario)?;
+    let (limits, options) = (limits(args), options(args));
+
+    let listening = listen();
+    let mut progress = Progress::new(quiet);
+    progress.say(&format!("{}: exploring", scenario.id));
+    let explored = entry.explore_with(scenario.clone(), &limits, &options).ok_or_else(|| cannot(catalog, entry))?;
+    progress.clear();
+    drop(listening);
+
+    let explored = explored?;
+    let mut kept = scenario.file.expect.clone();
+    kept.forget_as_written();
+    set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
+
+    let (code, verdict) = verdict(&explored, &limits);
+    if args.json {
+        let mut json = json_with(&scenario, &explored, &options);
+        let (kind, reason) = verdict.split_once(": ").unwrap_or_default();
+        json["verdict"] = if kind == "expectation not met" { serde_json::json!(Unmet) } else { kind.into() };
+        json["reason"] = reason.into();
+        print_json(&json)?;
+    } else {
+        print(&text_with(&scenario, &explored, &options))?;
+    }
+    if code == 1 && entry.safe_only_in_time && explored.findings.report.violation.is_some() {
+        say(&format!("note: {} is safe only if messages arrive in time, and the search ignores time", entry.name));
+    }
+    if let Some(path) = &args.out {
+        match counterexample(&scenario, &explored.exploration) {
+            Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&stamped(found)))])?,
+            None => say(&format!("{} was not written, because there is no violation to replay", path.display())),
+        }
+    }
+    if !args.json {
+        print(&joined([String::new(), format!("verdict    {verdict}")]))?;
+    }
+    Ok(code)
+}
+
+fn limits(args: &ExploreArgs) -> Limits {
+    let memory = args.memory.unwrap_or_else(half_of_free);
+    Limits {
+        depth: args.depth,
+        states: usize::try_from(args.states).unwrap_or(usize::MAX),
+        memory: usize::try_from(memory.0).unwrap_or(usize::MAX),
+        crashes: args.crashes,
+        requests: args.requests,
+        constraint: args.constraint.clone(),
+        bag: args.bag,
+    }
+}
+
+fn options(args: &ExploreArgs) -> Options {
+    let mut options = Options::default();
+    options.jobs = threads(args.jobs);
+    options.symmetry = args.symmetry;
+    options.histories = args.histories;
+    options.crashes_in_steps = args.crashes_in_steps;
+    options.eventually = args.eventually;
+    options.fair_restarts = args.fair_restarts;
+    options.losses = args.losses.unwrap_or(0);
+    options.in_flight = args.in_flight;
+    options.skips_ignored = args.skip_ignored;
+    options.requests_at.clone_from(&args.requests_at);
+    options
+}
+
+fn cannot(catalog: &Catalog, entry: &Entry) -> Failure {
+    let able: Vec<&str> =
+        catalog.entries.iter().filter(|entry| entry.is_explorable()).map(|entry| entry.name).collect();
+    let why = entry.not_explored.map_or_else(String::new, |why| format!(": {why}"));
+    Failure::Bad(format!("explore does not support {}{why} (supported: {})", entry.name, able.join(", ")))
+}
+
+/// Returns the exit code and the reason for it. The code is never 0 if a part of the search was skipped.
+fn verdict(Explored { exploration, findings, .. }: &Explored, limits: &Limits) -> (u8, String) {
+    let report = &exploration.report;
+    match (&report.violation, &exploration.expects) {
+        (Some(found), Some(expected)) if found.invariant == *expected => {
+            return (0, format!("pass: {expected} is violated, as expected"));
+        }
+        (Some(found), _) => return (1, format!("violated: {}", found.invariant)),
+        (None, _) => {}
+    }
+    if let Some(fact) = &exploration.ruled_out {
+        return (1, format!("expectation not met: `{fact}` was reached, and `at-most` rules it out"));
+    }
+    let undecided = |what: &str| (4, format!("undecided: {what}; no violation was found before"));
+    if let (Ended::Exhausted, Some(why)) = (report.ended, &findings.undecided) {
+        return (4, format!("undecided: {why}"));
+    }
+    match report.ended {
+        Ended::Interrupted => (EXIT_CODE, "undecided: interrupted; no violation was found before".to_owned()),
+        Ended::Depth => undecided("the search stopped at the --depth limit"),
+        Ended::States => undecided("the search stopped at the --states limit"),
+        Ended::Memory => undecided("the search stopped at the --memory limit"),
+        Ended::Choices => undecided("a step can choose in too many ways"),
+        Ended::Violation | Ended::Exhausted if !report.beyond_start => (5, vacuous(exploration, limits)),
+        Ended::Violation | Ended::Exhausted => match &exploration.expects {
+            Some(expected) => {
+                (1, format!("expectation not met: no violation of {expected} exists within the state constraint"))
+            }
+            None if exploration.vacuous.is_empty() => (0, "pass: no violation within the state constraint".to_owned()),
+            None => (5, format!("vacuous: {}", exploration.vacuous.join("; "))),
+        },
+    }
+}
+
+/// Explains why the search proves nothing.
+fn vacuous(exploration: &Exploration, limits: &Limits) -> String {
+    let advice = match limits.requests {
+        0 => "no client asked for anything; use `--requests 1`".to_owned(),
+        requests => format!("use more than `--requests {requests}`, or another `--constraint`"),
+    };
+    let expected =
+        exploration.expects.as_ref().map_or(String::new(), |name| format!("; a violation of {name} is expected"));
+    format!("vacuous: nothing happened after the start: {advice}{expected}")
+}
+
+/// Returns half of the free memory of the machine, or of the container if that has less. Returns 1 GB if the system
+/// does not report it. The result is in whole megabytes.
+fn half_of_free() -> Size {
+    const MEGABYTE: u64 = 1_000_000;
+    const UNKNOWN: u64 = 2_000 * MEGABYTE;
+    let available = System::new().ok().and_then(|mut system| {
+        system.refresh_memory_specifics(MemoryRefreshKind::nothing().with_ram());
+        let free = Some(system.available_memory()).filter(|free| *free > 0)?;
+        Some(system.cgroup_limits().map_or(free, |limits| free.min(limits.free_memory.max(MEGABYTE))))
+    });
+    let free = available.unwrap_or(UNKNOWN);
+    let free = address_space().map_or(free, |space| free.min(space));
+    Size((free / 2 / MEGABYTE).max(1) * MEGABYTE)
+}
+
+/// Returns the limit for the address space of this process (`ulimit -v`), if there is one and the system reports it.
+fn address_space() -> Option<u64> {
+    let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
+    let line = limits.lines().find_map(|line| line.strip_prefix("Max address space"))?;
+    line.split_whitespace().next()?.parse().ok()
+}

@@ -1,0 +1,183 @@
+//! `hunt`: searches for a failure with many plans of faults, and shrinks it.
+
+mod budget;
+
+use crate::args::HuntArgs;
+use crate::shared::campaign::{self, Invocation, Part, Seen, Stops, Work, input};
+use crate::shared::catalog::Catalog;
+use crate::shared::doing::doing;
+use crate::shared::failures::{known, of_found, store};
+use crate::shared::open::{Opened, candidates};
+use crate::shared::output::{Failure, print, print_json, print_report, say, warn_once};
+use crate::shared::progress::deadline;
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::smallest::{as_json, show, shrink_seed, write};
+use crate::shared::workers::{Workers, workers};
+use budget::{Budget, watch};
+use serde_json::json;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::run::interrupt;
+use splitbrain_report::examined::Examined;
+use splitbrain_report::hunt as text;
+use splitbrain_report::run::command;
+use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_search::hunt::{ForServers, Found, Hunt, Search, Stop};
+use splitbrain_search::shrink::Reason;
+use std::ops::ControlFlow;
+use std::path::Path;
+
+pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
+    let (opened, mut candidates) = candidates(catalog, &args.scenario)?;
+    let scenario = &opened.scenario;
+    let servers = ForServers::add_to(&mut candidates, opened.entry, !args.no_failpoints);
+    warn_of_idle_options(args, servers.is_some());
+    let budget @ Budget { seeds, time } = Budget::of(args, &opened, invocation);
+    let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
+        ControlFlow::Continue(session) => session,
+        ControlFlow::Break(code) => return Ok(code),
+    };
+
+    let pool = workers(args.jobs)?;
+    let mut command = text::command(scenario, seeds, args.all, args.guide);
+    command.extend(time.map(|time| format!(" --time {time}")));
+    command.extend(args.no_failpoints.then_some(" --no-failpoints"));
+    doing(command.clone());
+    if !args.json && !session.is_shard() && !session.lacks_seeds() {
+        let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
+        print(&joined([&(command + &shards.unwrap_or_default()), ""]))?;
+    }
+
+    let known = args.failures.as_ref().map(|folder| known(folder, scenario)).unwrap_or_default();
+    let is_late = &deadline(time);
+    let stop = Stop { at_first_failure: !args.all, known: &known, is_late, interrupted: interrupt::flag() };
+    let search = Search { candidates: &candidates, is_guided: args.guide, servers, stop };
+
+    let is_shard = session.is_shard();
+    let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
+    let (folder, mut recorded) = (args.failures.as_deref().filter(|_| !is_shard), Vec::new());
+    let hunted = pool.install(|| match is_merge {
+        true => search.merge(journal),
+        false => {
+            let mut show = watch(&opened, &known, journal.count(seeds), budget, quiet);
+            search.run(seeds, journal, &mut |hunt| {
+                record(hunt, folder, &mut recorded);
+                show(hunt);
+            })
+        }
+    });
+
+    session.sync()?;
+
+    if session.is_shard() {
+        // Another shard may find the expected violation, or make a bug act.
+        let is_open = |verdict: &VerdictKind| matches!(verdict, VerdictKind::Unmet | VerdictKind::Vacuous);
+        let verdict = Some(text::verdict(scenario, &hunted)).filter(|verdict| !is_open(verdict));
+        return session.report_shard(verdict.unwrap_or(VerdictKind::Pass), &seen(scenario, &hunted));
+    }
+    if session.lacks_seeds() {
+        return session.report_missing(Some(seen(scenario, &hunted)));
+    }
+    record(&hunted, folder, &mut recorded);
+    report((&opened, &search), &hunted, recorded, args, &pool, quiet)?;
+
+    if interrupt::is_set() {
+        say("interrupted: the hunt is not complete");
+        session.say_how_to_resume();
+        return Ok(EXIT_CODE);
+    }
+    Ok(text::verdict(scenario, &hunted).exit_code())
+}
+
+/// For each failure, a line about its file.
+type Recorded = Vec<Result<Option<String>, Failure>>;
+
+/// Writes the files of the failures that are new. A hunt can end at any time.
+fn record(hunt: &Hunt, folder: Option<&Path>, recorded: &mut Recorded) {
+    let Some(folder) = folder else { return };
+    for found in &hunt.found[recorded.len()..] {
+        recorded.push(of_found(found).and_then(|file| file.map(|file| store(folder, &file)).transpose()));
+    }
+}
+
+fn warn_of_idle_options(args: &HuntArgs, is_of_servers: bool) {
+    if args.no_failpoints && !is_of_servers {
+        warn_once(
+            "--no-failpoints has no effect: only a hunt for `servers` without a chosen plan has failpoints".to_owned(),
+        );
+    }
+    if args.guide && is_of_servers {
+        warn_once("--guide has no effect: a hunt for `servers` returns to rare places by itself".to_owned());
+    }
+}
+
+fn work<'w>(opened: &'w Opened, seeds: SeedRange, args: &HuntArgs) -> Work<'w> {
+    let scenario = &opened.scenario;
+    let mut options: Vec<String> = scenario.overrides.iter().map(|change| format!("--set {change}")).collect();
+    options.extend(
+        [("--all", args.all), ("--guide", args.guide), ("--no-failpoints", args.no_failpoints)]
+            .iter()
+            .filter(|(_, is_given)| *is_given)
+            .map(|(option, _)| (*option).to_owned()),
+    );
+
+    Work {
+        parts: vec![Part { name: scenario.id.clone(), seeds, ready: Some(&*opened.ready), scenario: None }],
+        options,
+        content: vec![json!(scenario.file).to_string()],
+        inputs: vec![input(&args.scenario.scenario, &scenario.origin, &scenario.text)],
+        stops: if args.all { Stops::Never } else { Stops::EachShard },
+        json: args.json,
+    }
+}
+
+fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
+    let seen = |found: &Found| Seen {
+        what: format!("{}: {}", scenario.id, found.reason.check),
+        seeds: found.by_plan.iter().sum(),
+        repeat: Some(command("run", found.drawn.scenario(), found.seed)),
+    };
+    hunted.found.iter().map(seen).collect()
+}
+
+/// Prints the report, and shrinks the first new one.
+fn report(
+    (opened, search): (&Opened, &Search),
+    hunted: &Hunt,
+    recorded: Recorded,
+    args: &HuntArgs,
+    pool: &Workers,
+    quiet: bool,
+) -> Result<(), Failure> {
+    let (entry, scenario, candidates) = (opened.entry, &opened.scenario, search.candidates);
+    let examine = |found: &Found| Examined::of(entry, &*found.drawn, found.seed, None);
+    let examined: Vec<Examined> = hunted.found.iter().map(examine).collect();
+
+    let mut json = args.json.then(|| text::json(entry, scenario, candidates, (hunted, &examined)));
+    if !args.json {
+        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), args.all))?;
+    }
+    for line in recorded {
+        if args.json { line?.iter().for_each(|line| say(line)) } else { print(&joined(line?))? }
+    }
+
+    let new = hunted.found.iter().find(|found| !search.stop.known.iter().any(|known| known.covers(&found.kind())));
+    let found = new.or(hunted.found.first()).filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
+    let mut written = Ok(());
+    if let Some(found) = found.filter(|found| found.reason != Reason::nondeterminism()) {
+        if !args.json {
+            print(&joined(["", "shrunk", ""]))?;
+        }
+        let drawn = found.drawn.scenario();
+        let shrunk = pool.install(|| shrink_seed(entry, drawn, found.seed, true, quiet));
+        let shrunk = shrunk.ok_or_else(|| Failure::Internal(format!("seed {} failed only once", found.seed)))?;
+        match &mut json {
+            Some(json) => {
+                json["shrunk"] = as_json(drawn, &shrunk);
+                written = args.out.iter().try_for_each(|path| write(drawn, &shrunk, path));
+            }
+            None => show(drawn, &shrunk, args.out.as_deref())?,
+        }
+    }
+    // The report must not be lost if the disk is full.
+    json.iter().try_for_each(print_json).and(written)
+}

@@ -1,0 +1,93 @@
+//! `new --crate`: writes a Rust crate with a small protocol and its tests.
+
+use crate::shared::output::{Failure, print};
+use crate::shared::write::write_new;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_report::run::quoted_path;
+use std::path::{Path, PathBuf};
+
+const LIBRARY: &str = include_str!("../../../templates/lib.rs");
+
+/// The names with which the new crate would hide a crate that it needs.
+const TAKEN: [&str; 6] = ["splitbrain", "splitbrain_base", "std", "core", "alloc", "test"];
+
+/// Creates the crate in `folder`. `source` is a copy of the splitbrain repository.
+pub(crate) fn run(folder: &str, source: Option<&Path>) -> Result<u8, Failure> {
+    let path = Path::new(folder);
+    let name = name_of(path)?;
+    if path.symlink_metadata().is_ok() && !path.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
+        return Err(Failure::Bad(format!("{folder} already exists: expected a new or an empty folder")));
+    }
+    let source = match source {
+        Some(source) => Some(repository(source).ok_or_else(|| no_repository(source))?),
+        None => repository(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")),
+    };
+
+    write_new(&path.join("Cargo.toml"), &manifest(name, source.as_deref()))?;
+    write_new(&path.join("src/lib.rs"), LIBRARY)?;
+    write_new(&path.join(".gitignore"), "/target\n")?;
+    // The crate starts with the versions that splitbrain is tested with. Cargo removes those that it does not need.
+    if let Some(Ok(lock)) = source.map(|source| std::fs::read_to_string(source.join("Cargo.lock"))) {
+        write_new(&path.join("Cargo.lock"), &lock)?;
+    }
+
+    let next = format!("cd {} && cargo test", quoted_path(folder));
+    print(&joined([format!("written to {folder}"), String::new(), next]))?;
+    Ok(0)
+}
+
+/// Returns the name of the crate, which is the last part of its path.
+fn name_of(path: &Path) -> Result<&str, Failure> {
+    let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    if !name.starts_with(|c: char| c.is_ascii_alphabetic()) || !name.chars().all(is_allowed) {
+        let expected = "expected a letter, and then letters, digits, `-` and `_`";
+        return Err(Failure::Bad(format!("--crate: `{}` is not the name of a crate: {expected}", path.display())));
+    }
+    if TAKEN.contains(&name.replace('-', "_").as_str()) {
+        return Err(Failure::Bad(format!("--crate: the new crate depends on `{name}`: choose another name")));
+    }
+    Ok(name)
+}
+
+/// Returns the absolute path of a folder if it contains the source of splitbrain.
+fn repository(folder: &Path) -> Option<PathBuf> {
+    let folder = folder.canonicalize().ok().filter(|folder| folder.to_str().is_some())?;
+    folder.join("crates/simple/Cargo.toml").is_file().then_some(folder)
+}
+
+fn no_repository(folder: &Path) -> Failure {
+    let expected = "expected the splitbrain repository, with `crates/simple/Cargo.toml`, under a path in UTF-8";
+    Failure::Bad(format!("--source {}: {expected}", folder.display()))
+}
+
+/// Without a repository, the crate depends on the package of this version.
+fn manifest(name: &str, source: Option<&Path>) -> String {
+    // A string of JSON is also one of TOML.
+    let place = match source {
+        Some(source) => format!("path = {}", serde_json::json!(source.join("crates/base"))),
+        None => format!("version = \"{}\"", env!("CARGO_PKG_VERSION")),
+    };
+    format!(
+        r#"[package]
+name = "{name}"
+version = "0.1.0"
+edition = "2024"
+
+[dependencies.splitbrain]
+package = "splitbrain-base"
+{place}
+default-features = false
+features = ["pages"] # a web page for each failure
+
+[profile.dev.package."*"] # a quicker first build: you neither debug nor edit these crates
+debug = false
+incremental = false
+
+[profile.release]
+overflow-checks = true # release builds then find the same arithmetic errors as debug builds
+
+[workspace] # remove this line to make the crate a member of a workspace around it
+"#
+    )
+}

@@ -1,0 +1,131 @@
+//! `nines`: the yearly downtime and data loss of one or more layouts.
+
+mod input;
+
+use crate::args::NinesArgs;
+use crate::args::nines::MethodName;
+use crate::shared::catalog::Catalog;
+use crate::shared::output::{Failure, print, print_json, say};
+use crate::shared::progress::Progress;
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::workers::workers;
+use crate::shared::write::{NewFile, make_folder, write_files};
+use splitbrain_nines::{Cluster, Interval, Method, Nines, Options, Stop, measure};
+use splitbrain_report::chart::{Style, of_layouts};
+use splitbrain_report::nines::{Layout, downtime, file_name, json, text};
+use splitbrain_report::table::count;
+use splitbrain_results::shell::{program, quoted, quoted_path};
+use splitbrain_scenario::{ScenarioFile, VerdictKind};
+use std::path::PathBuf;
+
+const PRECISION: f64 = 0.1;
+const STEPS_MAX: u64 = 100_000_000;
+
+pub(crate) fn run(catalog: &Catalog, args: &NinesArgs, quiet: bool) -> Result<u8, Failure> {
+    let clusters = input::clusters(catalog, args)?;
+    make_folder(&args.out)?;
+    let pool = workers(args.jobs)?;
+
+    let _listening = listen();
+    let mut layouts: Vec<Layout> = Vec::new();
+    for (name, cluster) in clusters {
+        let mut folder = args.out.join(file_name(&name).to_lowercase());
+        while layouts.iter().any(|other| other.folder == folder) {
+            folder.as_mut_os_string().push("_");
+        }
+
+        let options = Options {
+            seed: args.seed.or(cluster.scenario.file.seed).map_or(0, |seed| seed.0),
+            precision: args.precision.unwrap_or(PRECISION),
+            steps_max: args.max_steps.unwrap_or(STEPS_MAX),
+            method: args.method.map(|name| if name == MethodName::Direct { Method::Direct } else { Method::Incidents }),
+        };
+        match pool.install(|| with_progress(&name, &cluster, options, quiet)) {
+            Ok(nines) => layouts.push(Layout { name, folder, cluster, options, nines }),
+            Err(stop) => return stopped(&name, stop, folder),
+        }
+    }
+
+    let written = write(&layouts, args)?;
+    if args.json {
+        print_json(&json(&layouts, &written))?
+    } else {
+        print(&text(&layouts, &written))?
+    }
+
+    let is_sound = |Layout { nines, .. }: &Layout| nines.is_precise && nines.rows.iter().all(|row| row.is_steady);
+    Ok(if layouts.iter().all(is_sound) { VerdictKind::Pass } else { VerdictKind::Undecided }.exit_code())
+}
+
+fn with_progress(name: &str, cluster: &Cluster, options: Options, quiet: bool) -> Result<Nines, Stop> {
+    let mut progress = Progress::new(quiet);
+    progress.say(&format!("{name}: runs without failures"));
+    measure(cluster, options, &mut |so_far| {
+        let state = match so_far {
+            Some(Interval { low, high, .. }) => format!("{} to {} a year", downtime(low), downtime(high.min(1.0))),
+            None => "looking for lost writes".to_owned(),
+        };
+        progress.say(&format!("{name}: {}, {state}", count(cluster.runs(), "run")));
+    })
+}
+
+fn stopped(name: &str, stop: Stop, folder: PathBuf) -> Result<u8, Failure> {
+    let (verdict, why, file) = match stop {
+        Stop::Invalid(error) => return Err(error.into()),
+        Stop::Interrupted => {
+            say("interrupted: nothing is written");
+            return Ok(EXIT_CODE);
+        }
+        Stop::Violated(why, file) => (VerdictKind::Violated, why, file),
+        Stop::Undecided(why, file) => (VerdictKind::Undecided, why, file),
+    };
+    say(&format!("error: {name}: {why}"));
+
+    let path = folder.join("failed.json");
+    make_folder(&folder)?;
+    write_files(&[scenario_file(path.clone(), &file)])?;
+    say(&format!("repeat: {} run {}", program(), quoted_path(&path.display().to_string())));
+    Ok(verdict.exit_code())
+}
+
+fn scenario_file(path: PathBuf, file: &ScenarioFile) -> NewFile {
+    NewFile::data(path, &format!("{:#}\n", file.to_json().expect("a scenario is plain data")))
+}
+
+/// Writes the chart and the incidents. Returns the paths of the chart.
+fn write(layouts: &[Layout], args: &NinesArgs) -> Result<Vec<PathBuf>, Failure> {
+    let style = Style { scale: args.scale, dark: args.dark };
+    let chart = of_layouts(layouts, args.title.as_deref(), &command(args), style).map_err(Failure::Bad)?;
+    let paths = ["nines.svg", "nines.png", "nines.csv"].map(|name| args.out.join(name));
+
+    let contents = [chart.svg.as_bytes(), &chart.png, chart.csv.as_bytes()];
+    write_files(&Vec::from_iter(paths.iter().zip(contents).map(|(path, bytes)| NewFile::bytes(path.clone(), bytes))))?;
+    for layout in layouts {
+        make_folder(&layout.folder)?;
+        layout.examples().into_iter().try_for_each(|(path, file)| write_files(&[scenario_file(path, file)]))?;
+    }
+    Ok(paths.into())
+}
+
+/// Returns the command with the options that change its numbers.
+fn command(args: &NinesArgs) -> String {
+    let mut words = vec![program(), "nines".to_owned()];
+    words.extend(args.scenarios.iter().map(|path| quoted_path(&path.display().to_string())));
+    words.extend(args.set.iter().map(|change| format!("--set {}", quoted(change))));
+    words.extend(args.vary.iter().map(|axis| format!("--vary {}", quoted(axis))));
+
+    let method = args.method.and_then(|name| clap::ValueEnum::to_possible_value(&name));
+    let options = [
+        ("mtbf", args.mtbf.clone()),
+        ("mttr", args.mttr.clone()),
+        ("afr", args.afr.clone()),
+        ("rate", args.load.rate.map(|rate| rate.to_string())),
+        ("deadline", args.load.deadline.map(|time| time.to_string())),
+        ("precision", args.precision.map(|share| format!("{}%", (share * 1e8).round() / 1e6))),
+        ("max-steps", args.max_steps.map(|steps| steps.to_string())),
+        ("method", method.map(|value| value.get_name().to_owned())),
+        ("seed", args.seed.map(|seed| seed.0.to_string())),
+    ];
+    words.extend(options.into_iter().filter_map(|(name, value)| Some(format!("--{name} {}", quoted(&value?)))));
+    words.join(" ")
+}

@@ -1,0 +1,78 @@
+//! `profile`: measures how much failure protocols tolerate.
+
+use crate::args::ProfileArgs;
+use crate::shared::catalog::Catalog;
+use crate::shared::open::named_scenarios;
+use crate::shared::output::{Failure, print, print_data, say};
+use crate::shared::progress::Progress;
+use crate::shared::set_aside;
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::write::{NewFile, make_folder, write_files};
+use splitbrain_engine::run::interrupt;
+use splitbrain_experiment::Unmeasured;
+use splitbrain_experiment::profile::{Gauge, Profile, Subject};
+use splitbrain_registry::find;
+use splitbrain_report::chart::{Style, profile_files};
+use splitbrain_report::profiled;
+use splitbrain_scenario::VerdictKind;
+use std::path::PathBuf;
+
+pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<u8, Failure> {
+    let mut overrides = args.settings.overrides();
+    let deadline = args.load.take_deadline(&mut overrides);
+    let scenarios = named_scenarios(catalog, &args.scenarios, &overrides)?;
+    for (_, scenario) in &scenarios {
+        find(catalog.entries, scenario)?.load(scenario.clone())?.try_start(catalog.progress)?;
+        set_aside::in_measurement(&scenario.origin, scenario);
+    }
+    let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();
+    let rate = args.load.rate.map(|rate| rate.to_string().parse()).transpose();
+    let rate = rate.map_err(|why| Failure::Bad(format!("--rate: {why}")))?;
+    let mut profile = Profile::plan(catalog.entries, subjects, args.seeds, rate, deadline).map_err(Failure::Bad)?;
+    // Create the folder first, because a measurement is useless if its page cannot be written.
+    make_folder(&args.out)?;
+
+    let _listening = listen();
+    let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
+    let mut progress = Progress::new(quiet);
+    let measured = profile.measure(jobs, interrupt::flag(), &mut |done, all| {
+        progress.count("", done, all, "runs");
+    });
+    progress.clear();
+    match measured {
+        Ok(()) => {}
+        Err(Unmeasured::Interrupted(done, all)) => {
+            say(&format!("interrupted: {done} of {all} points are measured; nothing is written"));
+            return Ok(EXIT_CODE);
+        }
+        Err(Unmeasured::Failed(why) | Unmeasured::Wrong(why) | Unmeasured::Undecided(why)) => {
+            return Err(Failure::Bad(why));
+        }
+    }
+
+    let files = profile_files(&profile, Style { scale: args.scale, dark: args.dark }).map_err(Failure::Bad)?;
+    let written: Vec<PathBuf> = files.iter().map(|(name, _)| args.out.join(name)).collect();
+    let new = written.iter().zip(&files).map(|(path, (_, bytes))| NewFile::bytes(path.clone(), bytes));
+    write_files(&new.collect::<Vec<_>>())?;
+    if args.json {
+        print_data(&profiled::json(&profile, &written))?;
+    } else {
+        print(&profiled::text(&profile, &written[..1]))?;
+        print("           next to it are its pictures as SVG and PNG, and its numbers as CSV\n")?;
+    }
+    Ok(verdict(&profile).exit_code())
+}
+
+/// Returns the verdict. To find a limit is the purpose of a profile, but a protocol must be safe without any fault.
+fn verdict(profile: &Profile) -> VerdictKind {
+    let mut healthy = profile.points.iter().filter(|point| point.level == 0);
+    if healthy.clone().flat_map(|point| &point.runs).any(|run| run.violates.is_some()) {
+        VerdictKind::Violated
+    } else if profile.points.iter().flat_map(|point| &point.runs).any(|run| run.is_undecided) {
+        VerdictKind::Undecided
+    } else if healthy.any(|point| point.estimate(Gauge::Availability).is_none()) {
+        VerdictKind::Vacuous
+    } else {
+        VerdictKind::Pass
+    }
+}

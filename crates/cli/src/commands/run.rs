@@ -1,0 +1,280 @@
+//! `run`: runs one seed, or several until the first failure.
+
+mod losses;
+
+use crate::args::{RunArgs, ScenarioArgs, Shown};
+use crate::shared::baseline::{with_baseline, without_faults};
+use crate::shared::catalog::Catalog;
+use crate::shared::compare::what_if;
+use crate::shared::doing::doing;
+use crate::shared::export::as_schedule;
+use crate::shared::open::{Opened, no_seed_for_a_schedule, open};
+use crate::shared::output::{Failure, print, print_data, print_report, say};
+use crate::shared::progress::Progress;
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::write::{NewFile, write_files};
+use losses::count_losses;
+use splitbrain_core::node::{Harness, NodeId};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::story::Story;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::trace::{Line, TraceEvent};
+use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
+use splitbrain_report::account::Account;
+use splitbrain_report::examined::Examined;
+use splitbrain_report::{compare, json, places, run as text, trace};
+use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
+use splitbrain_search::first::first;
+use std::borrow::Cow;
+use std::path::{Path, PathBuf};
+
+pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(catalog, &as_given(args))?;
+    let (entry, scenario) = (opened.entry, &opened.scenario);
+    let seeds = prepare(&opened, args, quiet)?;
+    if !args.what_if.is_empty() || args.redraw_from.is_some() {
+        let seed = args.seed.map_or(seeds.first, |Seed(seed)| seed);
+        return what_if(catalog, &args.scenario, (&opened.drawn(seed), seed), &args.what_if, args.redraw_from);
+    }
+    let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
+    let several = seeds.count() > 1;
+    let twice = if args.twice { " --twice" } else { "" };
+    let (mut begun, mut latest) = (Ok(()), seeds.first);
+    let mut progress = Progress::new(quiet || !several);
+    let begins = |seed| {
+        progress.count(&scenario.id, seed - seeds.first, seeds.count().try_into().unwrap_or(u64::MAX), "seeds");
+        let command = text::command_with("run", scenario, seed, twice);
+        // Print the command first, so that the user can repeat it even after an internal error.
+        if !args.json && !several && begun.is_ok() {
+            begun = print(&joined([&command, ""]));
+        }
+        doing(command);
+        latest = seed;
+    };
+    // Only the last of several seeds needs its story.
+    let tells_story = !several && opened.swarm.is_none();
+    let run = |seed| run_seed(&opened, args, seed, tells_story);
+    let listening = listen();
+    let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
+    progress.clear();
+    begun?;
+
+    // Use standard error, because standard output may contain only JSON.
+    let interrupted =
+        |seed| say(&format!("interrupted: none of the seeds {}..{seed} showed what is looked for", seeds.first));
+    let Ok((seed, mut finished)) = found.map_err(interrupted) else { return Ok(EXIT_CODE) };
+    let Opened { scenario, ready, .. } = opened.drawn(seed);
+    let is_whole = !interrupt::is_set();
+    if !args.json {
+        record_violation(&*ready, seed, &mut finished);
+    }
+    let continued = if is_whole { count_losses(&*ready, seed, &mut finished) } else { None };
+    let story = story_of(&*ready, seed, &finished, tells_story);
+    let examined = Examined::of(entry, &*ready, seed, Some(&finished));
+    let account = Account::of(&*ready, &finished.summary, &story, examined);
+    // An interrupted run cannot be compared.
+    let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
+    let compared = compared.filter(|_| !interrupt::is_set());
+    if args.show.contains(&Shown::Places) {
+        show_places(&*ready, seed);
+    }
+    // The rest takes little time. But writing a file may block, so from here on an interrupt ends the program.
+    drop(listening);
+    if several && !args.json {
+        print(&joined([&text::command_with("run", &scenario, seed, twice), ""]))?;
+    }
+    show_lines(&finished, &args.show);
+    // Print the report before writing files. It must not be lost if the disk is full.
+    let shown = several.then_some((seeds, latest));
+    let summary = compared.as_ref().map(|compared| &compared.summary);
+    let code = show(entry, &scenario, seed, (&finished, &account), args, (shown, summary))?;
+    let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
+    let code = compared.map_or(code, worse);
+    if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
+        let folder = write_all(folder, &*ready, &scenario, seed, (&finished, &account), continued)?;
+        if !quiet {
+            say(&format!("written to {}", folder.display()));
+        }
+    }
+    Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+/// Returns the story of a run, which repeats the run unless that has told it.
+fn story_of<'f>(ready: &dyn Runnable, seed: u64, finished: &'f Finished, is_told: bool) -> Cow<'f, Story> {
+    match is_told || finished.recording.is_some() {
+        true => Cow::Borrowed(&finished.observations.story),
+        false => Cow::Owned(ready.run_with_story(seed, false).1),
+    }
+}
+
+/// Runs one seed. A recorded run tells its story in any case.
+fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, tells_story: bool) -> Finished {
+    // Both runs of a seed are recorded, so that the report can show the first difference.
+    if args.twice {
+        return opened.seeded().run_twice(seed, true);
+    }
+    if opened.ready.may_differ() {
+        return opened.seeded().run_warily(seed, true);
+    }
+
+    let records = args.out.is_some() || !args.show.is_empty();
+    if tells_story {
+        return opened.ready.run_with(seed, RunOptions { story: true, ..RunOptions::recording(records) });
+    }
+    opened.seeded().run(seed, records)
+}
+
+/// Checks the options against the scenario, and returns the seeds to run.
+fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Failure> {
+    if !quiet {
+        note_names(&opened.ready.harness());
+    }
+    no_seed_for_a_schedule(&opened.scenario, args.seed.is_some() || args.seeds.is_some())?;
+    if args.show.contains(&Shown::Places)
+        && (!opened.ready.harness().runs_servers || opened.scenario.file.schedule.is_some())
+    {
+        return Err(Failure::Bad("--show places needs the protocol `servers`, and no schedule".to_owned()));
+    }
+    if let Some(folder) = &args.out {
+        check_id(&opened.scenario, folder)?;
+    }
+    Ok(seeds(args, &opened.scenario.file))
+}
+
+/// Adds a recording to a violation. The report refers to earlier steps, which only a recording contains.
+fn record_violation(ready: &dyn Runnable, seed: u64, finished: &mut Finished) {
+    if matches!(finished.summary.ending, Ending::Violated(_)) && finished.recording.is_none() {
+        // A node that is not deterministic may behave differently this time.
+        let again = ready.run(seed, true);
+        if again.summary.digest == finished.summary.digest {
+            finished.recording = again.recording;
+            finished.observations = again.observations;
+        }
+    }
+}
+
+/// Says which nodes a program knows by other names than the report, and which one does not run it.
+fn note_names(Harness { names, helpers, .. }: &Harness) {
+    let pairs = names.iter().zip((0..).map(NodeId::new)).filter(|(name, node)| **name != node.to_string());
+    let pairs: Vec<String> = pairs.map(|(name, node)| format!("{name} is {node}")).collect();
+    if !pairs.is_empty() {
+        say(&format!("note: in reports and faults, the program's {}", pairs.join(", ")));
+    }
+    if *helpers > 0 {
+        say(&format!("note: the additional node {} runs the services", NodeId::new(names.len() as u32)));
+    }
+}
+
+/// Returns the scenario with all overrides.
+fn as_given(args: &RunArgs) -> ScenarioArgs {
+    let mut given = args.scenario.clone();
+    given.changes.settings.set.extend(args.lenient.then(|| "lenient=true".to_owned()));
+    given
+}
+
+/// Checks that the id of a scenario can name the folder of its results. Rejects ids that are empty or hidden, or that
+/// lead out of the output folder.
+fn check_id(scenario: &Scenario, folder: &Path) -> Result<(), Failure> {
+    match scenario.id.split('/').find(|part| part.is_empty() || part.starts_with('.')) {
+        None => Ok(()),
+        Some(part) => Err(Failure::Bad(format!(
+            "{}: results in {} would lie in a folder called `{part}`: give the file a name that does not begin with \
+             a dot",
+            scenario.origin,
+            folder.display()
+        ))),
+    }
+}
+
+/// Returns the seeds to run.
+fn seeds(args: &RunArgs, file: &ScenarioFile) -> SeedRange {
+    match (&args.seed, &args.seeds) {
+        _ if file.schedule.is_some() => SeedRange::only(0),
+        (Some(Seed(seed)), _) => SeedRange::only(*seed),
+        (None, Some(seeds)) => *seeds,
+        (None, None) => file.seeds_to_run(),
+    }
+}
+
+fn show(
+    entry: &Entry,
+    scenario: &Scenario,
+    seed: u64,
+    (finished, account): (&Finished, &Account),
+    args: &RunArgs,
+    (seeds, compared): (Option<(SeedRange, u64)>, Option<&Summary>),
+) -> Result<u8, Failure> {
+    if args.json {
+        let mut report = as_json(scenario, seed, finished, account);
+        if let Some(without) = compared {
+            report["without_faults"] = compare::as_json(without);
+        }
+        print_data(&format!("{report:#}\n"))?;
+    } else {
+        print_report(&text::text_with(entry, scenario, seed, (finished, account), seeds, args.verbose))?;
+        if let Some(without) = compared {
+            print(&format!("\n{}", compare::of_runs(&finished.summary, without)))?;
+        }
+    }
+    Ok(finished.verdict.kind.exit_code())
+}
+
+fn as_json(scenario: &Scenario, seed: u64, finished: &Finished, account: &Account) -> serde_json::Value {
+    let mut report = json::run(scenario, seed, finished);
+    account.add_to(&mut report);
+    report
+}
+
+fn show_places(ready: &dyn Runnable, seed: u64) {
+    let finished = ready.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
+    for line in places::table(&finished.observations.places.calls) {
+        say(&line);
+    }
+}
+
+fn show_lines(finished: &Finished, shown: &[Shown]) {
+    let is_shown = |line: &&Line| match line.what {
+        TraceEvent::Logged { .. } => shown.contains(&Shown::Logs),
+        TraceEvent::Sent { .. } | TraceEvent::Replied { .. } => shown.contains(&Shown::Sent),
+        TraceEvent::Delivered { .. } | TraceEvent::Requested { .. } => shown.contains(&Shown::Received),
+        _ => false,
+    };
+    for line in finished.recording.iter().flat_map(|recording| &recording.lines).filter(is_shown) {
+        say(&format!("{} {}", trace::seconds(line.time), trace::entry(line)));
+    }
+}
+
+/// Writes all files about a run, and returns their folder. `continued` is the history beyond its violation.
+fn write_all(
+    folder: &Path,
+    ready: &dyn Runnable,
+    scenario: &Scenario,
+    seed: u64,
+    (finished, account): (&Finished, &Account),
+    continued: Option<Vec<String>>,
+) -> Result<PathBuf, Failure> {
+    let folder = folder.join(&scenario.id).join(seed.to_string());
+    let text_of = |lines: &[String]| lines.iter().map(|line| format!("{line}\n")).collect::<String>();
+    let mut files = vec![
+        NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", as_json(scenario, seed, finished, account))),
+        NewFile::data(folder.join("history.jsonl"), &text_of(&finished.history)),
+        NewFile::data(
+            folder.join("requests.csv"),
+            &splitbrain_report::requests::csv(&finished.observations.requests, &scenario.file.workload.zones),
+        ),
+    ];
+    if let Some(history) = continued {
+        files.push(NewFile::data(folder.join("history-continued.jsonl"), &text_of(&history)));
+    }
+    if let Some(recording) = &finished.recording {
+        files.push(NewFile::text(folder.join("trace.txt"), &trace::text(recording)));
+        files.push(NewFile::data(folder.join("schedule.json"), &as_schedule(scenario, seed, finished)));
+        for (name, node) in ready.harness().names.iter().zip(0..) {
+            let log = trace::standard_error(recording, NodeId::new(node));
+            files.push(NewFile::text(folder.join("node-logs").join(format!("{name}.log")), &log));
+        }
+    }
+    write_files(&files)?;
+    Ok(folder)
+}

@@ -1,0 +1,48 @@
+//! `shrink`: reduces a failing run to the steps that it needs.
+
+use crate::args::ShrinkArgs;
+use crate::shared::catalog::Catalog;
+use crate::shared::doing::doing;
+use crate::shared::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
+use crate::shared::output::{Failure, print, print_json, print_report, say};
+use crate::shared::set_aside;
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::smallest::{as_json, show, shrink_seed, write};
+use crate::shared::workers::workers;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::run::interrupt;
+use splitbrain_report::run::command;
+
+pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
+    no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    check_schedule(&opened)?;
+    let pool = workers(args.jobs)?;
+    let listening = listen();
+    let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
+    let Opened { entry, scenario, ready, .. } = opened.drawn(seed);
+    if ready.scenario().has_former_behaviour() {
+        say(
+            "note: `shrink` runs this seed with the current protocol; `trace --format schedule` saves the recorded run",
+        );
+    }
+
+    let command = command("shrink", &scenario, seed);
+    doing(command.clone());
+    if !args.json {
+        print(&joined([&command, ""]))?;
+    }
+    let shrunk = pool.install(|| shrink_seed(entry, &scenario, seed, !args.no_schedule, quiet));
+    drop(listening);
+    let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
+    let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;
+    set_aside::warn(&scenario.origin, &scenario.file.expect, shrunk.expectations(), "only the failure is kept");
+    if args.json {
+        print_json(&as_json(&scenario, &shrunk))?;
+        args.out.iter().try_for_each(|path| write(&scenario, &shrunk, path))?;
+    } else {
+        print_report(&joined([format!("{}: {}", scenario.id, scenario.file.about), String::new()]))?;
+        show(&scenario, &shrunk, args.out.as_deref())?;
+    }
+    Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
+}

@@ -1,0 +1,197 @@
+//! `trace`: prints a run with one line per event.
+
+use crate::args::{TraceArgs, TraceFormat};
+use crate::shared::catalog::Catalog;
+use crate::shared::compare::diff;
+use crate::shared::doing::doing;
+use crate::shared::export::as_schedule;
+use crate::shared::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
+use crate::shared::output::{Failure, print_bytes, prints_to_terminal, warn_once};
+use crate::shared::progress::Progress;
+use crate::shared::signals::{EXIT_CODE, Listening, listen};
+use crate::shared::write::{NewFile, write_files};
+use splitbrain_consistency::format::{Format, only_lists, promised, write_edn};
+use splitbrain_core::node::Harness;
+use splitbrain_core::node::monitor::Captured;
+use splitbrain_core::spec::escape::{self, joined};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::trace::Line;
+use splitbrain_engine::run::interrupt;
+use splitbrain_report::export::{mermaid, perfetto, shiviz};
+use splitbrain_report::selection::Selection;
+use splitbrain_report::shrunk::aliases;
+use splitbrain_report::why::{BUDGET, Explanation};
+use splitbrain_report::{run::command, table::count, table::number, trace};
+use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
+
+pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
+    no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    let listening = listen();
+    let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
+    drop(listening);
+    let Opened { entry, scenario, ready, .. } = opened.drawn(seed);
+    let selection = selection(args, scenario.file.nodes)?;
+    doing(command("trace", &scenario, seed));
+    let listening = listen();
+    if matches!(args.format, TraceFormat::Pcap) {
+        return capture(&*ready, seed, args, listening);
+    }
+    if args.out.as_ref().is_some_and(|path| path.extension().is_some_and(|extension| extension == "pcap")) {
+        warn_once("this file gets no packets without `--format pcap`".to_owned());
+    }
+    let finished = ready.run(seed, true);
+    drop(listening);
+    if let Some(with) = &args.diff {
+        let opened = Opened { entry, scenario, ready, swarm: None };
+        return diff(catalog, &args.run.scenario, (&opened, seed, &finished), with);
+    }
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let nothing = |option: &str| {
+        Failure::Bad(format!("{option}: the run from seed {seed} violates nothing, so there is no cause to show"))
+    };
+    if args.causes && !args.why && !matches!(finished.summary.ending, Ending::Violated(_)) {
+        return Err(nothing("--causes"));
+    }
+    let shown = match args.why {
+        true => {
+            let explanation = explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))?;
+            let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
+            Shown {
+                lines: selection.among(recording, explanation.lines(recording)),
+                cycle: cycle.map(|lines| (explanation.about_cycle(), lines)),
+            }
+        }
+        false => Shown { lines: selection.of(recording), cycle: None },
+    };
+
+    let format = if args.json { TraceFormat::Json } else { args.format };
+    let text = formatted(format, &shown, (&scenario, seed, &finished), &ready.harness())?;
+    match &args.out {
+        Some(path) => write_files(&[NewFile::bytes(path.clone(), text.as_bytes())])?,
+        None => print_bytes(text.as_bytes())?,
+    }
+    if interrupt::is_set() {
+        return Ok(EXIT_CODE);
+    }
+    Ok(finished.verdict.kind.exit_code())
+}
+
+/// Writes the packets that the nodes send, or all at the interfaces of some nodes.
+fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listening) -> Result<u8, Failure> {
+    if !ready.harness().runs_servers {
+        return Err(Failure::Bad("--format pcap: only the protocol `servers` has packets".to_owned()));
+    }
+    if args.out.is_none() && prints_to_terminal() {
+        return Err(Failure::Bad("--format pcap is no text: use --out FILE, or a pipe".to_owned()));
+    }
+    let finished = ready.run_with(seed, RunOptions { packets: true, ..RunOptions::default() });
+    drop(listening);
+
+    let is_shown =
+        |packet: &&Captured| if args.node.is_empty() { !packet.is_incoming } else { args.node.contains(&packet.node) };
+    let file = splitbrain_host::pcap(finished.observations.packets.iter().filter(is_shown));
+    match &args.out {
+        Some(path) => write_files(&[NewFile::bytes(path.clone(), &file)])?,
+        None => print_bytes(&file)?,
+    }
+    Ok(if interrupt::is_set() { EXIT_CODE } else { finished.verdict.kind.exit_code() })
+}
+
+/// The selected lines of a trace.
+struct Shown<'r> {
+    lines: Vec<&'r Line>,
+    /// The lines that then repeat, with their heading.
+    cycle: Option<(&'static str, Vec<&'r Line>)>,
+}
+
+impl Shown<'_> {
+    fn all(&self) -> Vec<&Line> {
+        self.lines.iter().chain(self.cycle.iter().flat_map(|(_, lines)| lines)).copied().collect()
+    }
+}
+
+fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Explanation> {
+    let (_listening, mut progress) = (listen(), Progress::new(quiet));
+    let explanation = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
+        progress.say(&format!("finding the steps that the violation needs: {} left", number(steps as u64)));
+    });
+    progress.clear();
+    explanation
+}
+
+/// Returns a recorded run in a format, with its control characters escaped.
+fn formatted(
+    format: TraceFormat,
+    shown: &Shown,
+    (scenario, seed, finished): (&Scenario, u64, &Finished),
+    harness: &Harness,
+) -> Result<String, Failure> {
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let for_people = |text: &str| escape::lines(text).into_owned();
+    let for_programs = |text: &str| escape::data(text).into_owned();
+    Ok(match format {
+        TraceFormat::Json => {
+            let line = |line: &&Line| serde_json::to_string(line).map(|line| line + "\n");
+            let lines = shown.all().iter().map(line).collect::<Result<String, _>>();
+            for_programs(&lines.map_err(|error| Failure::Internal(error.to_string()))?)
+        }
+        TraceFormat::Text => {
+            let mut text = trace::selected(&shown.lines);
+            if let Some((heading, lines)) = &shown.cycle {
+                text += &format!("\n{heading}\n");
+                text += &if lines.is_empty() { String::new() } else { trace::selected(lines) };
+            }
+            text += &joined(aliases(harness));
+            let left_out = recording.lines.len() - shown.all().len();
+            if left_out > 0 {
+                text += &joined([format!("{} not shown", count(left_out as u64, "line"))]);
+            }
+            let kind = finished.verdict.kind;
+            let reasons = finished.verdict.reasons.iter();
+            text += &joined(reasons.map(|reason| format!("{kind}: {}", reason.trim_end_matches(" was violated"))));
+            for_people(&text)
+        }
+        TraceFormat::Jepsen => {
+            let history = finished.history.join("\n");
+            let events = Format::JsonLines.events(&history);
+            let events = events.map_err(|bad| Failure::Internal(format!("our own history cannot be read: {bad}")))?;
+            // Elle understands only lists.
+            let events = only_lists(&events);
+            for_programs(&write_edn(&events, promised(&history, Format::JsonLines).as_deref()))
+        }
+        TraceFormat::Mermaid => {
+            let diagram = mermaid::text(&shown.all(), scenario.file.nodes);
+            let diagram = diagram.map_err(|steps| {
+                let (steps, most) = (number(steps as u64), mermaid::STEPS_MAX);
+                Failure::Bad(format!(
+                    "{steps} events are too many for a sequence diagram: shrink the run, or select up to {most} events \
+                     with --last, --from or --about"
+                ))
+            });
+            for_people(&diagram?)
+        }
+        TraceFormat::Perfetto => for_programs(&format!("{}\n", perfetto::json(recording, scenario.file.nodes))),
+        TraceFormat::Shiviz => for_people(&shiviz::text(recording)),
+        TraceFormat::Pcap => unreachable!("packets are no text"),
+        TraceFormat::Draws => for_people(&trace::draws(recording)),
+        TraceFormat::Schedule => for_programs(&as_schedule(scenario, seed, finished)),
+    })
+}
+
+/// Returns the lines to show.
+fn selection(args: &TraceArgs, nodes: u32) -> Result<Selection, Failure> {
+    let (TraceArgs { node, about, from, until, .. }, last, facts) = (args.clone(), args.last, args.facts);
+    let (causes, why) = (args.causes, args.why);
+    if let Some(unknown) = node.iter().find(|node| node.index() >= nodes as usize) {
+        return Err(Failure::Bad(format!("--node: unknown node {unknown}, expected n1 to n{nodes}")));
+    }
+    let selects_nodes = !node.is_empty() && !matches!(args.format, TraceFormat::Pcap);
+    let selects = selects_nodes || !about.is_empty() || facts || causes || why || last.is_some();
+    let takes_parts = matches!(args.format, TraceFormat::Text | TraceFormat::Json | TraceFormat::Mermaid);
+    if (selects || from.or(until).is_some()) && !takes_parts {
+        let why = "only the formats `text`, `json` and `mermaid` can show a part of the trace";
+        return Err(Failure::Bad(why.to_owned()));
+    }
+    Ok(Selection { nodes: node, about, from, until, last, facts, causes, why })
+}

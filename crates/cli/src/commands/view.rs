@@ -1,0 +1,107 @@
+//! `view`: writes a run as a web page.
+
+use crate::args::{OneRun, ScenarioArgs, ViewArgs};
+use crate::shared::catalog::Catalog;
+use crate::shared::compare::other_run;
+use crate::shared::doing::doing;
+use crate::shared::open::{failing_seed, no_seed_for_a_schedule, open};
+use crate::shared::output::{Failure, print};
+use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::write::{NewFile, write_files};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_engine::run::interrupt;
+use splitbrain_report::page::{self, RunWriter};
+use splitbrain_report::run::{command, quoted_path};
+use splitbrain_report::table::number;
+use splitbrain_report::why::failed_check;
+use splitbrain_scenario::{Finished, Parting, RunOptions, Runnable};
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
+    no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    let listening = listen();
+    let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
+    let first = opened.drawn(seed);
+    let scenario = &first.scenario;
+    let command = command("view", scenario, seed);
+    doing(command.clone());
+    let (finished, writer) = match args.diff {
+        Some(_) => (first.ready.run(seed, true), RunWriter::default()),
+        None => run_and_pack(&*first.ready, seed),
+    };
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let mut shown = vec![for_page(&*first.ready, seed, &finished, writer)?];
+    let mut parting = None;
+    if let Some(with) = &args.diff {
+        let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
+        let other = second.ready.run(seed, true);
+        let recorded = other.recording.as_ref().expect("the run was recorded");
+        let Some(found) = Parting::of(&recording.lines, &recorded.lines) else {
+            return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
+        };
+        parting = Some(found);
+        shown.push(for_page(&*second.ready, seed, &other, RunWriter::default())?);
+    }
+    drop(listening);
+
+    // The recording is much larger than the page, so only one of them is in memory at a time.
+    let violation = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. }));
+    let violated_in = violation.map(|line| line.step);
+    drop(finished.recording);
+    let page = page::with_runs(&shown, parting.as_ref().map(|parting| parting.entry - 1));
+
+    let name = scenario.id.rsplit('/').next().unwrap_or(&scenario.id);
+    let seeded = if scenario.file.schedule.is_some() { String::new() } else { format!("-{seed}") };
+    let path = args.out.clone().unwrap_or_else(|| PathBuf::from(format!("{name}{seeded}.html")));
+    write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
+    let path = path.display().to_string();
+    let steps = number(finished.summary.last_step());
+    let mut lines = vec![command, String::new(), format!("written    {}: {steps} steps", quoted_path(&path))];
+    if let Some(parting) = &parting {
+        lines.push(format!("difference from step {} on, where the page opens", number(parting.step())));
+    } else if let Some(step) = violated_in {
+        lines.push(format!("violation  in step {step}, where the page opens"));
+    }
+    if let Ending::Unplayable(line) = &finished.summary.ending {
+        lines.push(format!("unplayable the page ends before {line}"));
+    }
+    lines.push("           open the file in a browser; it needs no server and no network".to_owned());
+    print(&joined(lines))?;
+    Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
+}
+
+/// Writes the page of the run that `run` would choose.
+pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<(), Failure> {
+    let chosen = OneRun { scenario: ScenarioArgs::unchanged(scenario), seed: None };
+    run(catalog, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
+}
+
+/// Packs the events of a long run while it runs, which saves most of the memory.
+fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
+    let writer = Rc::new(RefCell::new(RunWriter::default()));
+    let shared = Rc::clone(&writer);
+    let mut options = RunOptions::recording(true);
+    options.line_sink = Some(Box::new(move |lines| shared.borrow_mut().add_lines(lines)));
+    let finished = ready.run_with(seed, options);
+
+    let has_failed = failed_check(&finished.summary, &ready.scenario().file.expect).is_some();
+    if !has_failed || finished.recording.as_ref().is_some_and(Recording::is_whole) {
+        return (finished, writer.take());
+    }
+
+    // The explanation of a failure needs all events at once.
+    drop((finished, writer));
+    (ready.run(seed, true), RunWriter::default())
+}
+
+fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished, writer: RunWriter) -> Result<String, Failure> {
+    let mut header = page::explanation(ready, seed, finished);
+    header["run"] = page::heading(ready, seed, finished);
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    writer.finish(&header, recording).map_err(|error| Failure::Internal(error.to_string()))
+}

@@ -1,0 +1,150 @@
+//! Records failures in the files of a folder.
+
+use crate::shared::export::resolved;
+use crate::shared::files::in_folder;
+use crate::shared::open::Opened;
+use crate::shared::output::Failure;
+use crate::shared::provenance::stamped;
+use crate::shared::write::{NewFile, write_files};
+use crate::shared::{executables, host, read};
+use splitbrain_engine::observe::trace::Recording;
+use splitbrain_engine::run::interrupt;
+use splitbrain_report::failure::FailureFile;
+use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
+use splitbrain_search::hunt::{FailureKind, Found};
+use splitbrain_search::shrink::Reason;
+use std::path::{Path, PathBuf};
+
+pub(crate) fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {
+    let text = serde_json::to_string_pretty(file).map_err(|error| Failure::Internal(error.to_string()))?;
+    write_files(&[NewFile::data(path, &format!("{text}\n"))])
+}
+
+fn files(folder: &Path) -> impl Iterator<Item = (PathBuf, FailureFile)> {
+    let paths = in_folder(folder).unwrap_or_default().into_iter();
+    paths.filter_map(|path| json_of(&read::text(&path).ok()?).ok().map(|file| (path, file)))
+}
+
+fn kind_of(file: &FailureFile) -> FailureKind {
+    FailureKind { reason: Reason::new(&file.check, &file.evidence), cause: file.cause.clone() }
+}
+
+/// Returns the failures of a scenario that a folder has, and that are not marked as fixed.
+pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<FailureKind> {
+    let open = files(folder).filter(|(_, file)| file.id == scenario.id && file.fixed.is_none());
+    open.map(|(_, file)| kind_of(&file)).collect()
+}
+
+/// Repeats a seed, and describes its failure if it has one.
+pub(crate) fn of_seed(opened: &Opened, seed: u64) -> Result<Option<FailureFile>, Failure> {
+    let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
+    of_run(drawn.as_deref().unwrap_or(opened.ready.as_ref()), seed)
+}
+
+/// Does the same for a failure of a hunt. After an interrupt, the file has all but the fingerprints of the run.
+pub(crate) fn of_found(found: &Found) -> Result<Option<FailureFile>, Failure> {
+    let file = match of_run(&*found.drawn, found.seed)? {
+        None if interrupt::is_set() => {
+            Some(describe(&*found.drawn, found.seed, "", (&found.reason, &found.evidence), &Recording::default())?)
+        }
+        file => file,
+    };
+    Ok(file.map(|file| FailureFile { cause: found.cause.clone(), ..file }))
+}
+
+fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failure> {
+    if interrupt::is_set() {
+        return Ok(None);
+    }
+    of_finished(ready, seed, &host::run(ready, seed))
+}
+
+/// Describes the failure of a run from [`host::run`], if it has one.
+pub(crate) fn of_finished(
+    ready: &dyn Runnable,
+    seed: u64,
+    finished: &Finished,
+) -> Result<Option<FailureFile>, Failure> {
+    let summary = &finished.summary;
+    let Some((reason, evidence)) = Reason::of(summary, &ready.scenario().file.expect) else { return Ok(None) };
+
+    let recording = finished.recording.as_ref();
+    let mut file =
+        describe(ready, seed, &summary.digest, (&reason, &evidence), recording.unwrap_or(&Recording::default()))?;
+    file.struck = Some((0..summary.faults.len()).filter(|index| summary.faults[*index].effective > 0).collect());
+    file.host = host::record(&finished.observations.inputs, &file.scenario);
+    Ok(Some(file))
+}
+
+fn describe(
+    ready: &dyn Runnable,
+    seed: u64,
+    digest: &str,
+    failure: (&Reason, &str),
+    recording: &Recording,
+) -> Result<FailureFile, Failure> {
+    let whole = serde_json::from_str(&resolved(ready)).map_err(|error| Failure::Internal(error.to_string()))?;
+    let mut file = FailureFile::new(stamped(whole), (&ready.scenario().id, seed, digest), failure, recording);
+    file.executables = executables::hashes(ready);
+    Ok(file)
+}
+
+/// Returns the file of a folder that is about the same kind of failure.
+fn alike(folder: &Path, file: &FailureFile) -> Option<(PathBuf, FailureFile)> {
+    files(folder).find(|(_, known)| known.id == file.id && kind_of(known).covers(&kind_of(file)))
+}
+
+/// The branches of a hunt share their seed, so different failures can have the same name.
+fn free_path(folder: &Path, name: &str) -> PathBuf {
+    let numbered = (2..).map(|number| format!("{}-{number}.json", name.trim_end_matches(".json")));
+    let mut paths = [name.to_owned()].into_iter().chain(numbered).map(|name| folder.join(name));
+    paths.find(|path| !path.exists()).expect("the numbers do not end")
+}
+
+/// Notes a failure in a folder: writes its file, unless there is one about the same kind. Returns a line about it.
+pub(crate) fn store(folder: &Path, file: &FailureFile) -> Result<String, Failure> {
+    let Some((path, mut known)) = alike(folder, file) else {
+        let path = free_path(folder, &file.name());
+        write(path.clone(), file)?;
+        return Ok(format!("new        {}", path.display()));
+    };
+
+    if known.fixed.take().is_none() {
+        return Ok(format!("ongoing    {}", path.display()));
+    }
+    write(path.clone(), &known)?;
+    Ok(format!("regressed  {}", path.display()))
+}
+
+/// The files of the first seeds that fail in a sweep. At its end, those of the shortest runs replace them.
+#[derive(Default)]
+pub(crate) struct Provisional {
+    causes: Vec<String>,
+    paths: Vec<PathBuf>,
+}
+
+impl Provisional {
+    pub fn note(&mut self, folder: &Path, opened: &Opened, seed: u64, cause: &str) -> Result<(), Failure> {
+        if self.causes.iter().any(|known| known == cause) {
+            return Ok(());
+        }
+        self.causes.push(cause.to_owned());
+
+        if let Some(file) = of_seed(opened, seed)?.filter(|file| alike(folder, file).is_none()) {
+            self.paths.push(folder.join(file.name()));
+            store(folder, &file)?;
+        }
+        Ok(())
+    }
+
+    /// Records these seeds instead, unless there is an interrupt. Returns a line about each file.
+    pub fn replace(self, folder: &Path, opened: &Opened, seeds: &[u64]) -> Result<Vec<String>, Failure> {
+        let files = seeds.iter().map(|seed| of_seed(opened, *seed)).collect::<Result<Vec<_>, _>>()?;
+        if interrupt::is_set() {
+            return Ok(self.paths.iter().map(|path| format!("new        {}", path.display())).collect());
+        }
+
+        self.paths.iter().for_each(|path| _ = std::fs::remove_file(path));
+        files.iter().flatten().map(|file| store(folder, file)).collect()
+    }
+}

@@ -1,0 +1,143 @@
+//! Reads scenarios, experiments and claims by name, from disk or from the built-in files.
+
+use crate::shared::advice::advice;
+use crate::shared::catalog::Catalog;
+use serde_json::{Value, json};
+use splitbrain_experiment::{Claim, Experiment, ExperimentFile};
+use splitbrain_registry::Entry;
+use splitbrain_report::run::{program, quoted_path};
+use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of, json_of};
+use std::path::Path;
+
+/// The kind of a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Scenario,
+    Experiment,
+    Claim,
+}
+
+impl Kind {
+    /// The keys that no other file has. An experiment needs none of them, but shows little without any.
+    pub const KEYS_OF_EXPERIMENTS: [&str; 5] = ["question", "x", "series", "metric", "chart"];
+
+    /// Recognises a file by its keys. A broken file is treated as a scenario, whose reader reports the error.
+    pub fn of(catalog: &Catalog, path: &Path) -> Kind {
+        let bytes = bytes(catalog, path).unwrap_or_default();
+        Kind::of_text(&String::from_utf8_lossy(&bytes))
+    }
+
+    /// Does the same for the text of a file.
+    pub fn of_text(text: &str) -> Kind {
+        let value: Value = json_of(text).unwrap_or_default();
+        if Kind::KEYS_OF_EXPERIMENTS.iter().any(|key| value.get(key).is_some()) && value.get("protocol").is_none() {
+            Kind::Experiment
+        } else if value.get("sentence").is_some() {
+            Kind::Claim
+        } else {
+            Kind::Scenario
+        }
+    }
+
+    /// Returns the command that runs a file of this kind.
+    pub fn command(self, path: &Path) -> String {
+        let verb = match self {
+            Kind::Scenario => "run",
+            Kind::Experiment => "chart",
+            Kind::Claim => "claims",
+        };
+        format!("{} {verb} {}", program(), quoted_path(&path.to_string_lossy()))
+    }
+}
+
+/// Returns the content of the file with exactly this path.
+pub(crate) fn bytes(catalog: &Catalog, path: &Path) -> Result<Vec<u8>, String> {
+    match catalog.text(path) {
+        Some(text) => Ok(text.into()),
+        None => bytes_of(path),
+    }
+}
+
+/// Returns the text of a file on disk.
+pub(crate) fn text(path: &Path) -> Result<String, String> {
+    String::from_utf8(bytes_of(path)?).map_err(|_| "the file is not UTF-8 or UTF-16".to_owned())
+}
+
+/// Returns the failure file with this name, if it is one.
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub(crate) fn failure(catalog: &Catalog, name: &Path) -> Option<splitbrain_report::failure::FailureFile> {
+    let stored = catalog.stored(name).map(|input| input.text.clone());
+    json_of(&stored.or_else(|| text(&catalog.file(name)?).ok())?).ok()
+}
+
+/// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.
+pub(crate) fn scenario(catalog: &Catalog, name: &Path, overrides: &[String]) -> Result<Scenario, ScenarioError> {
+    scenario_of_size(catalog, name, overrides, |_| None)
+}
+
+/// Does the same as [`scenario`]. If the name is that of a protocol, `size` can replace its usual number of nodes.
+pub(crate) fn scenario_of_size(
+    catalog: &Catalog,
+    name: &Path,
+    overrides: &[String],
+    size: fn(&Entry) -> Option<u32>,
+) -> Result<Scenario, ScenarioError> {
+    if let Some(stored) = catalog.stored(name) {
+        return Scenario::parse_so_far(&stored.text, &stored.origin, overrides);
+    }
+    if let Some(entry) = catalog.protocol(name) {
+        let nodes = size(entry).or(entry.sizes.first().copied()).unwrap_or(3);
+        let about = format!("A cluster runs {} with its default settings", entry.name);
+        let text = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
+        return Scenario::parse_so_far(&text.to_string(), entry.name, overrides);
+    }
+
+    let Some(path) = catalog.file(name) else {
+        return Scenario::read_so_far(name, overrides).map_err(|error| with_advice(catalog, name, error));
+    };
+    match catalog.text(&path) {
+        Some(text) => Scenario::parse_so_far(text, &path.to_string_lossy(), overrides),
+        None => Scenario::read_so_far(&path, overrides),
+    }
+}
+
+/// Reads an experiment and checks all of its points. `seeds` replaces the seeds in the file.
+pub(crate) fn experiment(
+    catalog: &Catalog,
+    name: &Path,
+    seeds: Option<SeedRange>,
+) -> Result<Experiment<'static>, ScenarioError> {
+    Experiment::of(catalog.entries, experiment_file(catalog, name)?, seeds)
+}
+
+/// Reads an experiment without creating its points.
+pub(crate) fn experiment_file(catalog: &Catalog, name: &Path) -> Result<Strict<ExperimentFile>, ScenarioError> {
+    if let Some(stored) = catalog.stored(name) {
+        return Strict::parse(&stored.text, &stored.origin);
+    }
+    let Some(path) = catalog.file(name) else {
+        return Strict::read(name).map_err(|error| with_advice(catalog, name, error));
+    };
+    match catalog.text(&path) {
+        Some(text) => Strict::parse(text, &path.to_string_lossy()),
+        None => Strict::read(&path),
+    }
+}
+
+/// Reads a claim without checking its evidence.
+pub(crate) fn claim(catalog: &Catalog, name: &Path) -> Result<Strict<Claim>, ScenarioError> {
+    let Some(path) = catalog.claim(name) else {
+        return Claim::read(name).map_err(|error| with_advice(catalog, name, error));
+    };
+    match catalog.text(&path) {
+        Some(text) => Claim::checked(Strict::parse(text, &path.to_string_lossy())?),
+        None => Claim::read(&path),
+    }
+}
+
+fn with_advice(catalog: &Catalog, name: &Path, mut error: ScenarioError) -> ScenarioError {
+    if let Some(problem) = error.problems.first_mut() {
+        problem.message.push_str(&advice(catalog, name));
+    }
+    error
+}
