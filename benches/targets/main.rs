@@ -24,11 +24,11 @@ mod programs;
 
 use histories::Workload;
 use programs::{Usage, current, measure, other, temporary};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::Path;
 use std::process::ExitCode;
 
-const GROUPS: [(&str, fn()); 7] = [
+const GROUPS: [(&str, fn()); 8] = [
     ("hunts", hunts),
     ("bugs", bugs),
     ("ping", ping),
@@ -36,6 +36,7 @@ const GROUPS: [(&str, fn()); 7] = [
     ("check", check),
     ("transactions", transactions),
     ("nodes", nodes),
+    ("loading", loading),
 ];
 
 /// The protocols that need a program of the user.
@@ -184,6 +185,22 @@ fn transactions() {
     });
     row("`check`, a million register transactions", "100,000 of them", (many / few, "times the CPU time"));
     std::fs::remove_file(temporary("history.edn")).expect("the history is there");
+}
+
+fn loading() {
+    let load = |count: usize, fault: fn(usize) -> Value| {
+        let faults = Vec::from_iter((1..=count).map(fault));
+        let scenario = json!({ "protocol": "raft", "nodes": 3, "run": { "for": "2d" }, "faults": faults });
+        let path = temporary("loading.json");
+        std::fs::write(&path, scenario.to_string()).expect("the folder is writable");
+        compared(&format!("validate {}", path.display()), 0, None).seconds
+    };
+    let sentence = |second: usize| json!(format!("loss {}% at {second}s", second % 20 + 1));
+    let nested = |second: usize| json!({ "degrade": { "at": format!("{second}s"), "network": { "loss": format!("{}%", second % 20 + 1) } } });
+
+    let sentences = load(10_000, sentence);
+    row("loading 10,000 sentences", "their nested form", (sentences / load(10_000, nested), "times the CPU time"));
+    row("loading 100,000 sentences", "10,000 of them", (load(100_000, sentence) / sentences, "times the CPU time"));
 }
 
 fn nodes() {

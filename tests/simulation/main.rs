@@ -21,6 +21,7 @@ mod models;
 mod multi_paxos;
 mod node;
 mod overlaps;
+mod own_members;
 mod paxos;
 mod placement;
 mod plans;

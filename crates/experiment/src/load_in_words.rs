@@ -52,19 +52,12 @@ impl Experiment<'_> {
             words.timeouts.extend(timeout.filter(|timeout| !words.timeouts.contains(timeout)));
         }
 
-        let plain = self.plots().flat_map(|plot| &plot.points).filter(|point| {
-            let scenario = point.ready.scenario();
-            scenario.has_plain_workload() && (scenario.file.workload.once || !has_single_clients(point))
-        });
+        let plain =
+            self.plots().flat_map(|plot| &plot.points).filter(|point| point.ready.scenario().has_plain_workload());
         let abouts = BTreeSet::from_iter(plain.filter_map(|point| Some(point.ready.harness().plain_workload?.about)));
         words.operations = abouts.into_iter().map(str::to_owned).collect();
         words
     }
-}
-
-/// Returns whether the plain workload describes clients with one operation each.
-fn has_single_clients(point: &crate::Point) -> bool {
-    point.ready.harness().plain_workload.is_some_and(|plain| plain.single_clients.is_some())
 }
 
 struct Described {

@@ -64,7 +64,7 @@ pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
     options: &Options,
     constraints: &[StateConstraint<N>],
 ) -> Result<Explored, ScenarioError> {
-    let prepared = Prepared::of(ProtocolType::of::<N>(), scenario)?;
+    let prepared = Prepared::of(ProtocolType::of::<N>(), scenario.for_tests())?;
     let constraint = find_constraint(constraints, limits.constraint.as_deref());
     let constraint = constraint.map_err(|problem| prepared.scenario().error(vec![problem]))?;
     let file = &prepared.scenario().file;

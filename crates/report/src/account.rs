@@ -37,8 +37,7 @@ impl Workload {
             return is_demanding
                 .then_some(Workload { name: "demanding", about: "the clients mix all operations, as in every test" });
         }
-        let goes_on = plain.single_clients.is_some() && !workload.once;
-        Some(Workload { name: "plain", about: if goes_on { "one decision follows the other" } else { plain.about } })
+        Some(Workload { name: "plain", about: plain.about })
     }
 }
 

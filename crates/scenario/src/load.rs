@@ -73,6 +73,7 @@ impl Scenario {
         scenario.file.failures = Default::default();
         scenario.file.plan = None;
         scenario.unresolved.faults.clear();
+        scenario.unresolved.short_faults = SortedSet::new();
         scenario.remarks.clear();
         let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect);
         scenario.file.expect = Expect { holds, except, ..Expect::default() };

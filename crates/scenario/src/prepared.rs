@@ -10,6 +10,7 @@ use crate::network::resolve_network;
 use crate::plan::faults_of;
 use crate::protocol::{ConfigOf, Configured, ProtocolType};
 use crate::regions::connect_clients;
+use crate::resolve::fit::check_faults;
 use crate::variants::with_variants;
 use crate::{Problem, ProblemKind, Scenario, ScenarioError, ScenarioFile};
 use splitbrain_core::node::{Delays, FormerBehaviour, Harness, Leaders, NodeRole, Protocol, SortedMap};
@@ -18,7 +19,6 @@ use splitbrain_core::spec::names::nearest;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::erased::{AnyOp, GuestOp, TimedOp};
-use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::network::model::{ClientZone, NetworkModel};
 use splitbrain_engine::run::schedule::{self, Line};
 
@@ -94,7 +94,7 @@ impl Prepared {
         // Without a valid configuration, it is unknown whether there are leaders.
         let assumed = config.is_none().then(|| Leaders::elected(members));
         let family = protocol.family.with_leaders(harness.leaders.as_ref().or(assumed.as_ref()));
-        check_faults(file, &family, members, &mut found);
+        check_faults(&scenario, protocol, &harness, &family, &mut found);
         if config.is_some() {
             found.extend(crate::harness::problems(file, &harness));
             found.extend(crate::open_load::problem(file, &harness));
@@ -180,24 +180,6 @@ fn add_failures(file: &mut ScenarioFile, family: &Outline, members: u32) -> Resu
     }
     file.failures = Default::default();
     Ok(())
-}
-
-fn check_faults(file: &ScenarioFile, family: &Outline, members: u32, found: &mut Vec<Problem>) {
-    for (place, fault) in file.faults.iter().enumerate() {
-        if let Err((key, why)) = fault.check_in(family, members, file.run.length) {
-            let corrected = with_nearest_fact(fault, family).map(|fault| format!(" Then write `{}`", fault.sentence()));
-            found.push(Problem::at(format!("faults[{place}].{key}"), why + &corrected.unwrap_or_default()));
-        }
-    }
-}
-
-/// Returns the fault with the fact that its trigger may mean, if the trigger names none.
-fn with_nearest_fact(fault: &Fault, family: &Outline) -> Option<Fault> {
-    let mut fault = fault.clone();
-    let pattern = fault.timing.when.as_mut().or(fault.timing.whenever.as_mut())?;
-    let names: Vec<&str> = family.facts.iter().map(|fact| fact.name).collect();
-    pattern.fact = nearest(&pattern.fact, &names).filter(|name| *name != pattern.fact)?.to_owned();
-    Some(fault)
 }
 
 /// Returns the names that the protocol has for nodes. If the configuration has errors, which are reported later, these

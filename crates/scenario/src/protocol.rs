@@ -217,7 +217,10 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
     }
 
     fn harness(&self, nodes: u32) -> Harness {
-        N::harness(&self.0, nodes)
+        let mut harness = N::harness(&self.0, nodes);
+        let is_set = |key: &&str| self.to_json().is_ok_and(|config| !config[*key].is_null());
+        harness.administrator = harness.administrator.or_else(|| N::MEMBERS?.administrator.filter(is_set));
+        harness
     }
 
     fn final_reads(&self, nodes: u32) -> Option<FinalReads> {

@@ -3,6 +3,7 @@
 
 pub(crate) mod config;
 pub(crate) mod faults;
+pub(crate) mod fit;
 pub(crate) mod host;
 pub(crate) mod members;
 pub(crate) mod programs;
@@ -24,6 +25,8 @@ use splitbrain_engine::faults::declared::{Crash, Fault, Kind};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Unresolved {
     pub faults: Vec<PendingFault>,
+    /// The indexes of the faults that are sentences or flat objects.
+    pub short_faults: SortedSet<usize>,
     /// The keys at the top of the document that may belong to the protocol.
     pub strays: Object,
     /// The keys of `workload` that the document has. `None` if the workload is complete.

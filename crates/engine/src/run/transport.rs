@@ -106,7 +106,7 @@ impl TimedTransport {
             liveness: LivenessMonitor::new(
                 setup.bounds,
                 (clients, setup.workload.deadline),
-                family.operations,
+                family.all_operations,
                 family.has_leaders,
             ),
             disturbed: true,

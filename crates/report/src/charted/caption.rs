@@ -18,6 +18,7 @@ pub fn phrases(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
     let LoadInWords { loads: mut phrases, mut timeouts, operations } = experiment.load_in_words();
     phrases.extend(settings(experiment, "/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     phrases.extend(disturbances(experiment));
+    phrases.extend(operations);
 
     // Retries can decide a comparison of protocols.
     if experiment.points.iter().any(|point| !point.ready.repeats_requests()) {
@@ -27,7 +28,6 @@ pub fn phrases(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
     phrases.extend(set_up.next());
     phrases.extend(configuration(experiment));
     phrases.extend(sample(experiment, plots));
-    phrases.extend(operations);
     phrases.extend(timeouts);
     phrases.extend(set_up);
     phrases

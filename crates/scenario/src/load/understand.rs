@@ -2,7 +2,7 @@
 
 use super::problems::lists_for_objects;
 use crate::load::{ReadError, read};
-use crate::resolve::faults::{Cluster, Neighbours, read_fault, zones};
+use crate::resolve::faults::{Cluster, Neighbours, is_nested, read_fault, zones};
 use crate::resolve::{PendingFault, Unresolved};
 use crate::syntax::{Object, move_into, values};
 use crate::{Problem, ProblemKind, ScenarioFile, apply_value};
@@ -146,6 +146,9 @@ impl Parts {
             self.problems.extend(read.problems);
             self.remarks.extend(read.remarks);
 
+            if !is_nested(&written) {
+                self.unresolved.short_faults.insert(place);
+            }
             self.broken.extend(read.fault.is_none().then_some(key));
             let stand_in = read.fault.unwrap_or_else(stand_in);
             faults.push(stand_in.clone());

@@ -87,11 +87,11 @@ impl<'c> Cluster<'c> {
         read.problems.is_empty() && fault.check_in(family, nodes, file.run.length).is_ok()
     }
 
-    /// Returns the text that follows an error in a fault.
-    pub fn advice(&self, written: &Value, readings: &[Value]) -> String {
-        match self.advice_left.replace(self.advice_left.get().saturating_sub(1)) {
-            0 => String::new(),
-            _ => advice::lines(written, readings, self.names, &|fault| self.accepts(fault)),
+    /// Adds the lines that work to an error in a fault. A hint at a slip stays last, because it becomes a label.
+    pub fn advise(&self, Problem { message, .. }: &mut Problem, written: &Value, readings: &[Value]) {
+        if self.advice_left.replace(self.advice_left.get().saturating_sub(1)) > 0 {
+            let lines = advice::lines(written, readings, self.names, &|fault| self.accepts(fault));
+            message.insert_str(message.find("; did you mean ").unwrap_or(message.len()), &lines);
         }
     }
 
@@ -244,7 +244,8 @@ pub(crate) fn read_fault(key: &str, written: &Value, neighbours: Option<Neighbou
     match cluster.read(key, written, neighbours, &mut read) {
         Ok(fault) => read.fault = fault,
         Err(Refusal { why, readings }) => {
-            read.problems = vec![Problem::at(key, why + &cluster.advice(written, &readings))]
+            read.problems = vec![Problem::at(key, why)];
+            cluster.advise(&mut read.problems[0], written, &readings);
         }
     }
 
@@ -253,12 +254,16 @@ pub(crate) fn read_fault(key: &str, written: &Value, neighbours: Option<Neighbou
     };
     read.problems.iter_mut().filter(is_about_name).for_each(|problem| problem.message += &cluster.other_names());
 
-    let is_nested = written.as_object().is_some_and(|keys| keys.len() == 1 && keys.values().all(Value::is_object));
-    if let Some(first) = read.problems.first_mut().filter(|first| first.key != key && !is_nested) {
-        first.message += &cluster.advice(written, &[]);
+    if let Some(first) = read.problems.first_mut().filter(|first| first.key != key && !is_nested(written)) {
+        cluster.advise(first, written, &[]);
     }
     read.needs_protocol |= !read.problems.is_empty();
     read
+}
+
+/// The errors of the nested form name its keys, so they need no example.
+pub(crate) fn is_nested(written: &Value) -> bool {
+    written.as_object().is_some_and(|keys| keys.len() == 1 && keys.values().all(Value::is_object))
 }
 
 /// Returns the zones of a document.
@@ -316,7 +321,7 @@ fn whose_fact(fault: Fault, node: NodeId) -> Refusal {
 }
 
 /// Returns a fault as an item of the list.
-fn line_of(fault: &Fault) -> Value {
+pub(super) fn line_of(fault: &Fault) -> Value {
     let line = fault.sentence();
     if line.starts_with('{') { crate::json_of(&line).unwrap_or_default() } else { line.into() }
 }

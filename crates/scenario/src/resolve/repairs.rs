@@ -31,7 +31,7 @@ fn fitting_repair(file: &ScenarioFile, repair: &Fault) -> Option<String> {
         (Some(verb), None) => format!("{verb} at {at}"),
         (None, _) => open.clone().lasting(at.saturating_sub(open.timing.at?.min)).sentence(),
     };
-    Some(format!("; to end `{}`, write `{line}`", open.headline()))
+    Some(format!("; to end `{}`, write `{line}`", open.sentence()))
 }
 
 /// Refuses `n1 recovers` if nothing can stop n1.

@@ -36,6 +36,12 @@ impl Scenario {
         }
     }
 
+    /// Asks for the demanding workload, as a search does.
+    pub fn for_tests(mut self) -> Self {
+        self.unresolved.workload = None;
+        self
+    }
+
     /// Returns whether the clients have the plain workload of the protocol.
     pub fn has_plain_workload(&self) -> bool {
         self.before_plain.is_some()

@@ -245,7 +245,7 @@ fn is_empty(text: &str, at: &Range<usize>) -> bool {
 /// Returns the meaning of a value without quotes. For a program, `3.20` is not `3.2`, and `True` is not `true`.
 fn plain(text: &str, context: Context) -> Value {
     let value = plain_scalar(text);
-    if context.is_for_program && !value.is_null() && !value.is_string() && value.to_string() != text {
+    if context.is_for_program && !value.is_null() && !value.is_string() && value.to_string().as_str() != text {
         text.into()
     } else {
         value

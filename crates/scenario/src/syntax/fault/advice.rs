@@ -22,11 +22,11 @@ const HINTS: [(&[&str], &str); 10] = [
     (&["block", "blackhole", "unplug", "offline"], "isolate"),
     (&["restore", "repair", "fix", "unblock", "connect"], "heal"),
     (&["decommission", "evict", "retire"], "leave"),
-    (&["lag", "jitter"], "latency"),
+    (&["lag", "jitter"], "delay"),
 ];
 
 /// The start of an example for the verbs that need more than a node. Capitals stand for the user's words.
-const EXAMPLES: [(&str, &str); 15] = [
+const EXAMPLES: [(&str, &str); 18] = [
     ("slow", "slow NODES TIME"),
     ("disk-slow", "disk-slow NODES TIME"),
     ("clock", "clock NODES offset TIME"),
@@ -35,7 +35,10 @@ const EXAMPLES: [(&str, &str); 15] = [
     ("degrade", "loss SHARE PLACE"),
     ("loss", "loss SHARE PLACE"),
     ("duplication", "duplication SHARE PLACE"),
-    ("latency", "delay messages PLACE by TIME"),
+    ("latency", "latency TIME PLACE"),
+    ("delay", "delay messages PLACE by TIME"),
+    ("one way", "cut FIRST->SECOND"),
+    ("one side", "partition FIRST from others"),
     ("request", "request FIRST get k1"),
     ("plant", "plant nothing"),
     ("damage", r#"{ "damage": "NODES", "files": "*" }"#),
@@ -144,13 +147,17 @@ impl Clues {
         let stems =
             lower.iter().flat_map(|word| [word.as_str(), word.trim_end_matches('s'), word.trim_end_matches("es")]);
         let own = stems.filter_map(verbs::usual).find(|verb| *verb != "action");
-        let has_disk = lower.iter().any(|word| word == "disk");
+        let has = |word: &str| lower.iter().any(|found| found == word);
+        let has_disk = has("disk");
 
         match own {
             Some("loss") if has_disk => "wipe",
             Some("loss") if self.kind_of_message().is_some() => "one kind",
             Some("slow") if has_disk => "disk-slow",
-            Some("join") if lower.iter().any(|word| word == "latency") => "latency",
+            Some("join") if has("latency") => "delay",
+            Some("latency") if !has("latency") => "delay",
+            Some("cut") if has("to") => "one way",
+            Some("partition") if has("followers") => "one side",
             _ => {
                 let similar = || lower.iter().find_map(|word| nearest(word, &verbs::all()));
                 hinted(&HINTS[..1]).or(own).or_else(|| hinted(&HINTS)).or_else(similar).unwrap_or("crash")
@@ -168,9 +175,9 @@ impl Clues {
     fn example(&self, nodes: &[String]) -> Value {
         let verb = self.verb();
         let is_share = |word: &&String| word.ends_with('%') && read::<Chance>(&json!(word)).is_ok();
-        let share =
-            self.words.iter().find(is_share).map_or(if verb == "one kind" { "100%" } else { "20%" }, String::as_str);
         let has = |word: &str| self.words.iter().any(|found| found == word);
+        let usual = if verb == "one kind" || has("all") { "100%" } else { "20%" };
+        let share = self.words.iter().find(is_share).map_or(usual, String::as_str);
         let follows = |node: &String, word| self.words.windows(2).any(|pair| pair[0] == word && pair[1] == *node);
         let place = match nodes {
             [] => String::new(),

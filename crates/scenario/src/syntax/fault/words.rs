@@ -235,8 +235,8 @@ fn text_of(subject: &Value) -> String {
         Value::Null => String::new(),
         Value::String(text) => text.clone(),
         Value::Array(items) => {
-            let has_groups =
-                items.iter().any(|item| item.is_array() || item.as_str().is_some_and(|it| it.contains(',')));
+            let has_several = |text: &str| text.contains([',', ' ']) && !text.contains("leader of ");
+            let has_groups = items.iter().any(|item| item.is_array() || item.as_str().is_some_and(has_several));
             Vec::from_iter(items.iter().map(text_of)).join(if has_groups { " | " } else { "," })
         }
         other => other.to_string(),

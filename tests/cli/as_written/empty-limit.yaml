@@ -1,0 +1,4 @@
+protocol: raft
+nodes: 3
+expect:
+  leader-within:
