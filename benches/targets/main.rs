@@ -196,7 +196,10 @@ fn loading() {
         compared(&format!("validate {}", path.display()), 0, None).seconds
     };
     let sentence = |second: usize| json!(format!("loss {}% at {second}s", second % 20 + 1));
-    let nested = |second: usize| json!({ "degrade": { "at": format!("{second}s"), "network": { "loss": format!("{}%", second % 20 + 1) } } });
+    let nested = |second: usize| {
+        let loss = format!("{}%", second % 20 + 1);
+        json!({ "degrade": { "at": format!("{second}s"), "network": { "loss": loss } } })
+    };
 
     let sentences = load(10_000, sentence);
     row("loading 10,000 sentences", "their nested form", (sentences / load(10_000, nested), "times the CPU time"));

@@ -5,7 +5,7 @@ mod phrases;
 mod relations;
 
 use crate::charting::{in_folder, values};
-use crate::{Ran, folder};
+use crate::{Ran, folder, splitbrain};
 use std::path::Path;
 
 const CASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cli/as_written");
@@ -57,6 +57,18 @@ fn a_delay_adds_to_the_latency() {
 }
 
 #[test]
+fn a_heal_of_one_node_leaves_another_one_isolated() {
+    let delivered = |last: &str| {
+        let faults = format!(r#"faults=["isolate n1 at 1s", "isolate n2 at 1s", "heal {last} at 3s"]"#);
+        let window = ["--seed", "1", "--from", "3100ms", "--until", "9s"];
+        let trace = splitbrain(&[&["trace", "raft", "--set", &faults][..], &window].concat()).out;
+        trace.lines().filter(|line| line.contains("n1   <- n2") || line.contains("n2   <- n1")).count()
+    };
+    assert_eq!(delivered("n1"), 0);
+    assert!(delivered("n1 | n2") > 0);
+}
+
+#[test]
 fn a_remark_in_the_source_is_no_stamp() {
     let [with, without] = ["", " --set source=none"].map(|more| on_case(&format!("run remark-in-source.yaml{more}")));
     assert_eq!((with.value("digest"), with.err.as_str()), (without.value("digest"), ""));
@@ -67,7 +79,7 @@ fn plain_paxos_decides_one_value_and_a_plain_ring_keeps_its_members() {
     let count = |line: &str, fact: &str| {
         on_case(&format!("trace {line} --seed 1")).out.lines().filter(|line| line.contains(fact)).count()
     };
-    assert_eq!(count("plain-paxos.yaml --facts", "Learned"), 3);
+    assert!(on_case("run plain-paxos.yaml --seed 1").out.contains("decrees decided: 1 of 1;"));
     assert_eq!(count("ring-two-crashes.yaml", " join n") + count("ring-two-crashes.yaml", " leave n"), 0);
     assert!(count("ring-two-crashes.yaml --set mix={}", " leave n") > 0);
 }
@@ -97,7 +109,7 @@ fn a_transaction_aborts_if_any_site_misses_a_message() {
     let found = chart("aborts", line);
     assert_eq!(found.len(), 3);
 
-    // Each site needs the request and its vote. A second attempt also needs the abort of the first, which frees its locks.
+    // Each site needs the request and its vote. A second attempt also needs the abort that frees the locks.
     for (found, sites) in found.into_iter().zip([4, 8, 16]) {
         let [least, most] = [2, 3].map(|messages| 1.0 - 0.95_f64.powi(messages * sites));
         assert!((least..most).contains(&found), "{sites} sites: {found}");

@@ -38,7 +38,7 @@ const LINES: &[(&str, &str, &str)] = &[
     (r#""config": {"max_inflight": 0}"#, "3:30: `config.max_inflight`", "found 0, expected at least 1"),
     (r#""workload": {"clients": "a"}"#, "3:27: `workload.clients`", "found string \"a\", expected a whole number"),
     (r#""workload": {"clients": -4}"#, "3:27: `workload.clients`", "found integer `-4`, expected a whole number"),
-    (r#""workload": {"clients": 1e999}"#, "3:31: `workload.clients`", "number out of range"),
+    (r#""workload": {"clients": 1e999}"#, "3:27: `workload.clients`", "expected a whole number below 2^32"),
     (
         r#""workload": {"clients": 1000000000000000000}"#,
         "3:27: `workload.clients`",
@@ -244,7 +244,7 @@ fn a_file_that_is_no_scenario_is_told_so() {
         ("latin", b"{\"about\":\n\"\xe9\"}".to_vec(), ":2:2: ", "the file is not UTF-8 or UTF-16 from here on"),
         ("mark", [b"\xff\xfe\0\0", good.as_bytes()].concat(), ": ", "the file is in UTF-32"),
         ("nul", good.replace('x', "x\0").into_bytes(), ":2:14: `about`: ", "control character"),
-        ("nuls", vec![0; 1000], ":1:1: ", "expected a value"),
+        ("nuls", vec![0; 1000], ":1:1: ", "unprintable character"),
         ("garbage", format!("{good}}}").into_bytes(), ":5:1: ", "unexpected text after the JSON object"),
         ("comment", b"{\n # why\n}".to_vec(), ":2:2: ", "a comment begins with `//`"),
         ("list", b"[1, 2]".to_vec(), ":1:1: ", "found a list, expected an object"),
@@ -341,7 +341,7 @@ fn everything_that_is_wrong_is_said_at_once() {
     let places: Vec<&str> =
         ran.err.lines().filter_map(|line| line.trim_start().strip_prefix("--> ")?.strip_prefix(&path)).collect();
     let expected = [
-        ":2:49", ":3:15", ":3:51", ":4:14", ":4:42", ":5:15", ":5:45", ":5:99", ":6:27", ":6:39", ":6:50", ":7:18",
+        ":2:49", ":3:15", ":3:51", ":4:14", ":4:42", ":5:14", ":5:45", ":5:99", ":6:27", ":6:39", ":6:50", ":7:18",
         ":8:24", ":9:3",
     ];
     assert_eq!(places, expected, "{}", ran.err);

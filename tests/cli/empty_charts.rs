@@ -17,7 +17,7 @@ fn a_chart_that_shows_nothing_says_what_it_needs() {
         ("raft --vary nodes=3,5 --measure leaderless", "no run loses its leader"),
         ("raft paxos --compare --measure leaderless --set crashed=1", "paxos: no run had anything to measure"),
         ("raft --vary nodes=3,5 --measure in-doubt", "It needs sites that vote"),
-        (r#"hash-ring --vary nodes=3,5 --measure moved --set mix={"lookup":1}"#, "`config.evict_after`"),
+        ("hash-ring --vary nodes=3,5 --measure moved --set evict_after=1s", "`config.evict_after`"),
         (r#"raft --vary nodes=3,5 --set faults=[{"crash":{"when":"Installed","target":"n1"}}]"#, "never occurs"),
         (r#"load-balancer --compare --set faults=[{"disk-full":{"at":"1s","target":"all"}}]"#, "never has an effect"),
     ] {
@@ -50,7 +50,7 @@ fn failover_grows_with_a_range_of_timeouts_however_the_leader_is_lost() {
 fn a_ring_moves_the_share_of_the_node_that_goes() {
     let here = folder("chart-moved");
     let evicts = r#"--set config.evict_after=1s --set mix={"lookup":1} --set crashed=1"#;
-    for options in ["--set run.for=1s", evicts] {
+    for options in [r#"--set run.for=1s --set faults=[{"leave":"random","at":"500ms"}]"#, evicts] {
         let ran =
             in_folder(&here, &format!("chart hash-ring --vary nodes=4,10 --measure moved --law 1/n {options} {QUICK}"));
         assert_eq!(ran.code, 0, "{}", ran.err);

@@ -97,7 +97,7 @@ fn mistakes_in_these_faults_are_named() {
         ("s.json", json!({ "damage": { "at": "1s", "target": "n1", "files": "*", "how": "burn" } }), "truncate"),
         ("s.json", json!({ "damage": { "at": "1s", "target": "n1", "how": "flip" } }), "files"),
         ("s.json", json!({ "stop": { "at": "1s", "target": "web" } }), "`web`"),
-        ("raft", json!({ "stop": { "at": "1s", "target": "n1" } }), "only the protocol `servers`"),
+        ("raft", json!({ "action": { "at": "1s", "target": "n1", "run": "x" } }), "only the protocol `servers`"),
     ] {
         project.expect(&format!("validate {scenario} --set faults=[{fault}]"), 2, part);
     }

@@ -57,7 +57,7 @@ fn what_never_happens_in_any_seed_is_vacuous() {
     }"#;
     let ran = splitbrain(&["sweep", &file("silent", silent), "--seeds", "0..5"]);
     assert_eq!((ran.code, ran.value("verdict")), (5, "vacuous"), "{}", ran.out);
-    assert!(ran.out.contains("the fault `partition isolate n1` had no effect in any seed"), "{}", ran.out);
+    assert!(ran.out.contains("the fault `isolate n1 at 9999999999ns` had no effect in any seed"), "{}", ran.out);
     let unreached = splitbrain(&["sweep", HAPPY_PATH, "--seeds", "0..5", "--set", "expect.reaches=[\"Elected x9\"]"]);
     assert_eq!((unreached.code, unreached.value("verdict")), (5, "vacuous"), "{}", unreached.out);
     assert!(unreached.out.contains("`Elected x9` was not reached in any seed"), "{}", unreached.out);

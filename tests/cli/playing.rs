@@ -178,7 +178,7 @@ fn what_if_takes_the_same_words() {
         ("request all get at 1s", "expected a single node"),
         ("request n1 fly at 1s", "`fly`"),
         ("plant moths at 1s", "`moths`"),
-        ("crash coordinator at 1s", "is not a target"),
+        ("crash coordinator at 1s", "unknown name `coordinator`"),
         ("crash n1 at 1s for ages", "`ages`"),
     ] {
         let ran = splitbrain(&["run", "raft", "--what-if", words]);

@@ -2,19 +2,12 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use crate::servers::Project;
-use crate::splitbrain;
 use crate::supervised::NODE;
+use crate::{file, splitbrain};
 use serde_json::{Value, json};
-use splitbrain::scenario::Scenario;
 
 fn scenario(protocol: &str, config: &Value) -> Value {
     json!({ "protocol": protocol, "nodes": 1, "config": config })
-}
-
-fn loaded(scenario: &Value, overrides: &[&str]) -> Result<Value, String> {
-    let overrides: Vec<String> = overrides.iter().map(|change| (*change).to_owned()).collect();
-    let scenario = Scenario::parse(&scenario.to_string(), "s.json", &overrides).map_err(|error| error.to_string())?;
-    Ok(json!(scenario.file))
 }
 
 fn of_program() -> Value {
@@ -32,69 +25,29 @@ fn of_server() -> Value {
 }
 
 #[test]
-fn each_takes_the_keys_of_the_other_in_every_place() {
+fn each_takes_the_keys_of_the_other() {
     let schema = jsonschema::validator_for(&splitbrain(&["schema"]).json()).unwrap();
-    let nested = |keys: Value| json!({ "restart": keys, "roles": { "a": { "nodes": ["n1"], "restart": keys } } });
-    for (protocol, foreign, own) in [
-        ("servers", of_program(), of_server()),
-        ("servers", nested(json!({ "bin": "x", "args": [] })), nested(json!({ "command": ["x"] }))),
-        ("maelstrom", of_server(), of_program()),
-        ("maelstrom-log", json!({ "command": "./node 'a b'" }), json!({ "bin": "./node", "args": ["a b"] })),
-    ] {
-        let everywhere = |config: &Value| {
-            let mut all = scenario(protocol, config);
-            all["node_config"] = json!({ "n1": config });
-            all["faults"] = json!([{ "crash": { "at": "1s", "for": "1s", "target": "n1", "config": config } }]);
-            all
-        };
-        let resolved = loaded(&everywhere(&foreign), &[]).unwrap();
-        assert_eq!(resolved["config"], own);
-        assert_eq!(Ok(resolved), loaded(&everywhere(&own), &[]));
-        schema.validate(&everywhere(&foreign)).unwrap();
-    }
-    assert!(splitbrain(&["explain", "config.bin"]).out.contains("The program of `command`"));
-}
-
-#[test]
-fn an_override_can_have_either_spelling() {
-    for (protocol, change, key, expected) in [
-        ("servers", "config.bin=./new", "command", json!(["./new", "a b"])),
-        ("servers", "config.args=[x,3.20]", "command", json!(["./node", "x", "3.20"])),
-        ("servers", "config.env.B=x", "environment", json!({ "A": "1", "B": "x" })),
-        ("servers", "config.env={B:x}", "environment", json!({ "B": "x" })),
-        ("maelstrom", "config.command=./new", "args", json!([])),
-        ("maelstrom", "config.environment.A=x", "env", json!({ "A": "x" })),
-        ("maelstrom", "config.isolation=causal", "consistency_models", json!(["causal"])),
-    ] {
-        let mut as_one_line = of_server();
-        as_one_line["command"] = json!("./node 'a b'");
-        for config in [of_program(), of_server(), as_one_line] {
-            assert_eq!(loaded(&scenario(protocol, &config), &[change]).unwrap()["config"][key], expected, "{change}");
+    for (protocol, mut foreign, own) in
+        [("servers", of_program(), of_server()), ("maelstrom", of_server(), of_program())]
+    {
+        if protocol == "servers" {
+            foreign["driver"] = json!(["./driver"]);
         }
+        let mut written = scenario(protocol, &foreign);
+        let ran = splitbrain(&["validate", "--resolved", &file("foreign-keys", written.to_string())]);
+        assert_eq!(ran.code, 0, "{}", ran.err);
+        own.as_object().unwrap().iter().for_each(|(key, value)| assert_eq!(&ran.json()["config"][key], value));
+
+        written["node_config"] = json!({ "n1": foreign });
+        written["faults"] = json!([{ "crash": { "at": "1s", "for": "1s", "target": "n1", "config": foreign } }]);
+        schema.validate(&written).unwrap();
     }
 
-    let appended = loaded(&scenario("servers", &of_server()), &["config.args+=x"]).unwrap_err();
-    assert!(appended.contains("another way to write `command`"), "{appended}");
-}
-
-#[test]
-fn a_key_without_a_clear_meaning_is_an_error() {
-    for (protocol, config, part) in [
-        ("servers", json!({ "bin": "a", "command": "b" }), "`config.bin`: is another way to write `command`"),
-        ("servers", json!({ "env": {}, "environment": {} }), "expected only one"),
-        ("servers", json!({ "args": ["a"] }), "`bin` together with"),
-        ("servers", json!({ "restart": { "bin": "a" } }), "`config.restart.bin`"),
-        ("servers", json!({ "consistency_models": ["causal", "serializable"] }), "a list of one level"),
-        ("maelstrom", json!({ "command": "a", "args": [] }), "another way to write `args`"),
-        ("maelstrom", json!({ "command": "" }), "is empty"),
-        ("maelstrom", json!({ "command": 5 }), "expected a command"),
-        ("maelstrom", json!({ "command": "a > log" }), "no shell runs"),
-        ("maelstrom", json!({ "command": "a ${name}" }), "only servers"),
-        ("maelstrom", json!({ "environment": { "A": "${name}" } }), "only servers"),
-    ] {
-        let error = loaded(&scenario(protocol, &config), &[]).unwrap_err();
-        assert!(error.contains(part), "{config}: {error}");
-    }
+    let restart = json!({ "bin": "x", "args": [] });
+    let nested = json!({ "restart": restart, "roles": { "a": { "nodes": ["n1"], "restart": restart } } });
+    schema.validate(&scenario("servers", &nested)).unwrap();
+    schema.validate(&scenario("maelstrom-log", &json!({ "command": "./node 'a b'" }))).unwrap();
+    assert!(splitbrain(&["explain", "config.bin"]).out.contains("The program of `command`"));
 }
 
 /// Returns a project with a Maelstrom program that runs these lines of shell first.

@@ -232,7 +232,7 @@ fn more_keys_make_conflicts_between_transactions_rarer() {
     let options = "two-phase-commit --rate 100 --vary workload.keys=2,200 --measure abort-rate --seeds 0..5";
     let (found, ran) = ask("conflicts", &[], options);
     assert!(found[1] < found[0] / 5.0, "{found:?}");
-    assert!(ran.out.contains("mix of operations: read, transfer, update"), "{}", ran.out);
+    assert!(ran.out.contains("mix of operations: update, read, transfer"), "{}", ran.out);
 }
 
 #[test]
@@ -334,7 +334,8 @@ fn requests_keep_a_leader_with_a_frozen_clock_in_office() {
     near(&found, &[1.0, 0.0], 0.0);
 
     let (_, ran) = ask("frozen", &[], "raft/leader-crash --measure leader-changes --measure availability --seeds 0..2");
-    assert!(ran.out.contains("measured from 2s until 10s, other plots from 0s"), "{}", ran.out);
+    let loads = ["changes of the leader: closed loop of 4 clients", "availability: open load of 20 requests"];
+    assert!(loads.iter().all(|load| ran.out.contains(load)), "{}", ran.out);
 }
 
 #[test]

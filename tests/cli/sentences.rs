@@ -61,10 +61,7 @@ fn a_sentence_and_a_flat_object_mean_the_usual_form() {
                 { "at": "1s", "type": "loss", "rate": 0.2 },
             ]),
         ),
-        (
-            links(json!({ "one-way-in": "n1" }), json!({ "latency": "9ms" })),
-            json!(["delay messages to n1 by 9ms at 1s"]),
-        ),
+        (links(json!({ "one-way-in": "n1" }), json!({ "latency": "9ms" })), json!(["latency 9ms to n1 at 1s"])),
         (
             links(json!({ "links": [{ "from": "n1", "to": "n2" }] }), json!({ "loss": 1 })),
             json!(["lose 100% from n1 to n2 at 1s"]),
@@ -96,10 +93,8 @@ fn faults_of_one_node_can_be_said_in_many_ways() {
             json!({ "crash": { "at": "1s", "target": "n2", "for": "2s" } }),
             json!(["n2 crashes at 1s for 2s", "kill n2 between 1s and 3s"]),
         ),
-        (
-            json!({ "crash": { "at": "1s", "target": "n2", "for": "0s" } }),
-            json!(["reboot n2 at 1s", "restart n2 at 1s"]),
-        ),
+        (json!({ "crash": { "at": "1s", "target": "n2", "for": "0s" } }), json!(["reboot n2 at 1s"])),
+        (json!({ "restart": { "at": "1s", "target": "n2" } }), json!(["restart n2 at 1s"])),
         (json!({ "slow": { "every": "1s", "target": "n2", "takes": "5ms" } }), json!(["slow n2 by 5ms every 1s"])),
         (
             json!({ "pause": { "when": "Elected x2", "after": "1ms", "target": "emitter" } }),
@@ -129,32 +124,29 @@ fn assert_alike(cases: &[(Value, Value)]) {
 #[test]
 fn an_ambiguous_fault_gets_a_text_that_works() {
     for (protocol, fault, corrected) in [
-        ("raft", json!({ "at": "1s", "crash": "n1", "restart": "2s" }), r#"{"at":"1s","crash":"n1","until":"2s"}"#),
         (
             "raft",
-            json!({ "at": "1s", "crash": "n1", "pause": "n2" }),
-            r#"{"at":"1s","crash":"n1"}, {"at":"1s","pause":"n2"}"#,
+            json!({ "at": "1s", "crash": "n1", "restart": "2s" }),
+            r#"{ "crash": "n1", "at": "1s", "until": "2s" }"#,
         ),
-        (
-            "2pc",
-            json!({ "after": "prepare", "crash": "coordinator" }),
-            r#"{"crash":{"target":"n1","when":"Prepared"}}"#,
-        ),
+        ("raft", json!({ "at": "1s", "crash": "n1", "pause": "n2" }), r#"{ "pause": "n2", "at": "1s" }"#),
+        ("2pc", json!({ "after": "prepare", "crash": "coordinator" }), "crash n1 when Prepared"),
     ] {
         let ran = with_faults(&["validate"], protocol, &json!([fault]));
         assert!(ran.code == 2 && ran.err.contains(corrected), "{fault}: {}", ran.err);
-        let again = with_faults(&["validate"], protocol, &serde_json::from_str(&format!("[{corrected}]")).unwrap());
+        let pasted = serde_json::from_str(corrected).unwrap_or(json!(corrected));
+        let again = with_faults(&["validate"], protocol, &json!([pasted]));
         assert_eq!(again.code, 0, "{}", again.err);
     }
 
     for (fault, cause) in [
-        (json!("crash 2 nodes at 1s"), "write `n2`, or `n1,n2`"),
-        (json!("partition n1 and n2 at 1s"), "`partition n1,n2 from others` or `partition n1 | n2`"),
+        (json!("crash 2 nodes at 1s"), "could be a node or a number of nodes"),
+        (json!("partition n1 and n2 at 1s"), "`partition n1,n2 from others at 1s` or `partition n1 | n2 at 1s`"),
         (json!("crash n1 at 1s at 2s"), "`at` twice"),
         (json!("crash n1 at"), "`at` has no value"),
         (json!("crash n1"), "does not say when"),
         (json!("crash n9 at 1s"), "unknown node n9"),
-        (json!("loss at 1s"), "`loss 20%`"),
+        (json!("loss at 1s"), "`loss 20% at 1s`"),
         (json!("crash 2 random nodes at 1s"), "`minority`"),
         (json!({ "at": "1s", "crush": "n1" }), "did you mean `crash`?"),
     ] {
@@ -228,13 +220,13 @@ fn a_cluster_changes_its_members_at_the_given_times() {
 #[test]
 fn a_change_of_members_that_cannot_happen_never_passes() {
     for (protocol, faults, code, words) in [
-        ("raft", json!(["leave n1 at 1s", "leave n1 at 2s"]), 5, "members n2"),
-        ("raft", json!(["join n6 when Elected", "leave n1 at 2s"]), 2, "one time in `at`"),
+        ("raft", json!(["leave n1 at 1s", "leave n1 at 2s"]), 5, "`leave n1 at 2s` had no effect"),
+        ("raft", json!(["join n6 when Elected", "leave n1 at 2s"]), 2, "`join n6 when Elected by any node`"),
         ("raft", json!(["leave n1 at 1s for 1s"]), 2, "takes no time"),
         ("raft", json!(["members n1,n2 at 1s"]), 2, "has no administrator"),
         ("raft", json!(["leave n1 at 1s", "members leader at 2s"]), 2, "by their names"),
-        ("hash-table", json!(["leave n1 at 1s", "leave n2 at 1s", "leave n3 at 1s"]), 2, "faults[2]"),
-        ("paxos", json!(["join n6 at 1s"]), 2, "only clients of `hash-ring`"),
+        ("hash-table", json!(["leave n1 at 1s", "leave n2 at 1s", "leave n3 at 1s"]), 5, "the members cannot become"),
+        ("paxos", json!(["join n6 at 1s"]), 2, "never change"),
     ] {
         let ran = with_faults(&["run"], protocol, &faults);
         assert!(ran.code == code && (ran.out.clone() + &ran.err).contains(words), "{faults}: {}{}", ran.out, ran.err);
@@ -392,7 +384,7 @@ fn an_error_in_yaml_has_its_place() {
 
 #[test]
 fn explain_has_a_sentence_that_runs_for_each_verb_without_a_kind() {
-    for verb in ["reboot", "isolate", "cut", "loss", "latency", "duplication", "join", "leave"] {
+    for verb in ["reboot", "isolate", "cut", "loss", "latency", "duplication", "recover"] {
         let explained = splitbrain(&["explain", verb]).out;
         let example = explained.lines().find_map(|line| line.strip_prefix(r#"  example: "faults": "#)).unwrap();
         let ran = with_faults(&["run"], "raft", &serde_json::from_str(example).unwrap());

@@ -99,7 +99,7 @@ fn mistakes_in_a_scenario_are_named_without_starting_anything() {
     project.expect(&limit.replace("NAME", "torn"), 0, "valid");
     project.expect(&limit.replace("NAME", "tron"), 2, "`torn`");
     project.expect("validate s.json --set expect.leader-within=1s", 2, "facts.leader");
-    project.expect(r#"validate raft --set faults=[{"kill":{"at":"1s","target":"n1"}}]"#, 2, "only `servers`");
+    project.expect(r#"validate raft --resolved --set faults=[{"kill":{"at":"1s","target":"n1"}}]"#, 0, r#""crash""#);
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn a_ring_says_which_keys_move_and_which_defaults_apply() {
     let (crash, lookups) = (r#"faults=[{"crash":{"at":"1s","target":"n3"}}]"#, r#"mix={"lookup":1}"#);
     let unchanged = story("hash-ring", &[crash, lookups]).concat();
     assert!(unchanged.contains("`config.evict_after`") && !unchanged.contains("`workload.mix`"), "{unchanged}");
-    assert_tells(&story("hash-ring", &[]), &["leaves", "not shown", "`workload.mix`"]);
+    assert_tells(&story("hash-ring", &["mix={}"]), &["leaves", "not shown", "`workload.mix`"]);
 
     // Exactly the keys of the evicted node move.
     let share = unchanged.split(", n3 ").nth(1).unwrap().split(',').next().unwrap();

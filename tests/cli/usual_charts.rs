@@ -4,7 +4,7 @@ use crate::charting::{in_folder, values};
 use crate::folder;
 use crate::pictures::texts;
 use serde_json::{Value, json};
-use std::fs::{read_to_string, write};
+use std::fs::write;
 
 const QUICK: &str = "--set run.for=3s --scale 1 --name it";
 
@@ -150,15 +150,14 @@ fn wrong_options_for_a_chart_are_named() {
 }
 
 #[test]
-fn messages_are_counted_with_one_client_unless_the_workload_is_set() {
+fn messages_are_counted_with_one_client_unless_the_clients_are_set() {
     let here = folder("chart-one-client");
-    let saved = |name: &str, options: &str| {
-        let line = format!("chart raft 2pc --compare --measure messages --seed 0 --save {name} {QUICK}{options}");
-        assert_eq!(in_folder(&here, &line).code, 0);
-        serde_json::from_str::<Value>(&read_to_string(here.join(name)).unwrap()).unwrap()
+    let caption = |options: &str| {
+        let ran = in_folder(&here, &format!("chart raft 2pc --compare --measure messages --seed 0 --scale 1{options}"));
+        assert_eq!(ran.code, 0, "{}", ran.err);
+        ran.value("set-up").to_owned()
     };
-    let textbook = saved("textbook.json", "");
-    assert_eq!(textbook["scenario"]["workload"]["clients"], 1);
-    assert_eq!(textbook["series"][1]["set"]["workload"]["mix"], json!({ "audit": 1 }));
-    assert_eq!(saved("own.json", " --set think=5ms")["scenario"]["workload"].get("clients"), None);
+    let textbook = caption("");
+    assert!(textbook.contains("of 1 client,") && textbook.contains("writes at all sites"), "{textbook}");
+    assert!(caption(" --set clients=4").contains("of 4 clients,"));
 }

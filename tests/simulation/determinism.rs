@@ -131,13 +131,20 @@ fn streams_do_not_shift_each_other() {
 
 /// The order of the faults in a file has no effect. In reverse order they cause the same run.
 #[test]
-fn the_order_of_faults_changes_no_digest() {
+fn the_order_of_faults_matters_only_within_an_instant() {
     let entries = built_in();
     let (mut compared, mut effective) = (0, 0);
     for file in scenario_files().into_iter().step_by(STEP) {
         let scenario = Scenario::read(&file, &[]).unwrap();
         let blocks = scenario.file.expect.blocks.is_some();
-        if scenario.file.faults.len() < 2 || blocks {
+
+        // A time that the seed draws from a range is one of its own.
+        let timings = scenario.file.faults.iter().map(|fault| splitbrain::faults::Fault::from(fault.clone()).timing);
+        let fixed = Vec::from_iter(timings.filter(|it| it.at.or(it.every).is_none_or(|time| time.min == time.max)));
+        let may_meet = fixed.iter().enumerate().any(|(place, one)| {
+            fixed[..place].iter().any(|other| one.at == other.at || one.every.is_some() || other.every.is_some())
+        });
+        if scenario.file.faults.len() < 2 || blocks || may_meet {
             continue;
         }
         let mut turned = scenario.clone();

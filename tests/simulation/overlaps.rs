@@ -76,12 +76,12 @@ fn kinds() -> Vec<Kind> {
         }),
         kind(json!({ "slow": { "target": "n1", "takes": "1us" } }), "", mild),
         kind(json!({ "partition": { "shape": alone } }), "heal", hears_nothing),
-        kind(json!({ "hold": { "shape": alone } }), "", hears_nothing),
-        kind(on_links(json!({ "loss": 1 })), "", |lines, within| {
+        kind(json!({ "hold": { "shape": alone } }), "heal", hears_nothing),
+        kind(on_links(json!({ "loss": 1 })), "heal", |lines, within| {
             times(lines, within, |event| matches!(event, TraceEvent::Sent { fate: Sent::OnItsWay, .. })).is_empty()
         }),
-        kind(on_links(json!({ "latency": LONG })), "", arrive_late),
-        kind(on_links(json!({ "loss": 0.01, "latency": "2ms" })), "", mild),
+        kind(on_links(json!({ "latency": LONG })), "heal", arrive_late),
+        kind(on_links(json!({ "loss": 0.01, "latency": "2ms" })), "heal", mild),
         kind(json!({ "disk-stall": { "target": "n1" } }), "", |lines, within| times(lines, within, is_sync).is_empty()),
         kind(json!({ "disk-full": { "target": "n1" } }), "", |lines, within| times(lines, within, is_sync).len() < 2),
         kind(json!({ "disk-slow": { "target": "n1", "sync": LONG } }), "", |lines, within| {

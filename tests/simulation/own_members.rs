@@ -81,8 +81,8 @@ impl Protocol for Greeter {
 fn the_nodes_learn_the_members_that_the_faults_want() {
     let greetings_at = |time: &str| {
         let text = format!(
-            r#"{{ "protocol": "greeter", "nodes": 3, "duration": "5s", "workload": {{ "clients": 0 }},
-            "faults": ["join n4 at 1s", "join n5 at 1s", "leave n2 and n3 at 3s", "request n1 7 at {time}"] }}"#
+            r#"{{ "protocol": "greeter", "nodes": 3, "duration": "5s", "workload": {{ "script": ["{time} c1 n1 7"] }},
+            "faults": ["join n4 at 1s", "join n5 at 1s", "leave n2 and n3 at 3s"] }}"#
         );
         Simulation::<Greeter>::from_text(&text).unwrap().seed(1).run().summary.traffic.sent
     };

@@ -47,6 +47,8 @@ fn all_kinds() -> Vec<(Fault, Value)> {
         (Plant::new(["forget-vote".to_owned()]).on(node), json!({ "bugs": ["forget-vote"] })),
         (Timeout::new().on(node), json!({})),
         (Members::new().on(node), json!({})),
+        (splitbrain::faults::Join::new().on(node), json!({})),
+        (splitbrain::faults::Leave::new().on(node), json!({})),
     ]
 }
 

@@ -185,34 +185,28 @@ fn no_value_of_a_run_travels_in_a_thread_local() {
     assert_eq!(Vec::from_iter(found.map(|(file, _)| file)), THREAD_LOCALS);
 }
 
+const DRIVER: &str = "crates/servers/src/drivers/command.rs";
+// These write only to the memory of a private namespace.
+const NAMESPACE: &str = "crates/cli/src/shared/travel/namespace.rs";
+const UNPACK: &str = "crates/cli/src/shared/travel/packed/unpack.rs";
+const OUTPUT: &str = "crates/cli/src/shared/output.rs";
+
 /// Only two files may write output. They escape it, and they know which files may be replaced. A driver is a program
 /// of its own, which prints JSON.
 #[test]
 fn output_has_one_way_out() {
-    const DRIVER: &str = "crates/servers/src/drivers/command.rs";
-    // These write only to the memory of a private namespace.
-    const NAMESPACE: &str = "crates/cli/src/shared/travel/namespace.rs";
-    const UNPACK: &str = "crates/cli/src/shared/travel/packed/unpack.rs";
     const WAYS: &[(&str, &[&str])] = &[
         ("println!(", &[]),
         (" print!(", &[]),
         // `exec` passes on the bytes of its program unchanged.
-        (
-            "io::stdout()",
-            &[
-                "crates/host/src/exec/streams.rs",
-                "crates/cli/src/shared/output.rs",
-                "crates/cli/src/dispatch.rs",
-                DRIVER,
-            ],
-        ),
+        ("io::stdout()", &["crates/host/src/exec/streams.rs", OUTPUT, "crates/cli/src/dispatch.rs", DRIVER]),
         // These files report panics, the seeds that cause them, and the numbers of a test that passes.
         (
             "io::stderr()",
             &[
                 "src/cli.rs",
                 "crates/host/src/exec/streams.rs",
-                "crates/cli/src/shared/output.rs",
+                OUTPUT,
                 "crates/engine/src/cluster/panics.rs",
                 "crates/search/src/sweep/seed.rs",
                 "crates/simple/src/cluster.rs",
@@ -244,14 +238,7 @@ fn output_has_one_way_out() {
         ),
         // Reports must join their lines with `escape::joined`. The listed files join complete texts, or data that is
         // not printed.
-        (
-            r#"join("\n")"#,
-            &[
-                "crates/cli/src/commands/explain.rs",
-                "crates/cli/src/shared/output.rs",
-                "crates/cli/src/commands/trace.rs",
-            ],
-        ),
+        (r#"join("\n")"#, &["crates/cli/src/commands/explain.rs", OUTPUT, "crates/cli/src/commands/trace.rs"]),
     ];
     for (file, text) in source() {
         let above = ["crates/cli/src/", "crates/report/src/"].iter().any(|folder| file.starts_with(folder));

@@ -137,7 +137,10 @@ impl<'r> Experiment<'r> {
         let ys = axis("y", &strict.file.y).map_err(|problem| strict.error(vec![problem]))?;
         let points = points(entries, &strict, &xs, &ys)?;
         if let Metric::OfFamily(family) = &mut strict.file.metric {
-            let unresolved = points.iter().find_map(|point: &Point| family.resolve(&point.ready.measures()).err());
+            let unresolved = points.iter().find_map(|point: &Point| {
+                let why = family.resolve(&point.ready.measures()).err()?;
+                Some(format!("for `{}`: {why}", point.ready.scenario().file.protocol))
+            });
             if let Some(why) = unresolved {
                 return Err(strict.error(vec![Problem::at("metric", why)]));
             }

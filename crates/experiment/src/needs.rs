@@ -90,8 +90,14 @@ fn additions_for(needs: &MeasureNeeds, point: &Point) -> (Changes, Vec<String>) 
     let mut changes: Changes = settings.map(|(path, json)| ((*path).to_owned(), value(json))).collect();
     let mut in_words = Vec::from_iter(changes.iter().map(|(path, value)| format!("{path}={}", text_of_value(value))));
 
-    let may_change = needs.changed_by.iter().any(|key| scenario.file.config.contains_key(*key));
-    if needs.needs_change && scenario.has_plain_workload() && !scenario.changes_members() && !may_change {
+    // An empty mix has all operations.
+    let mix = &scenario.file.workload.mix;
+    let clients_change = scenario.file.workload.script.is_some()
+        || mix.is_empty()
+        || mix.contains_key("join")
+        || mix.contains_key("leave");
+    let nodes_change = needs.changed_by.iter().any(|key| scenario.file.config.contains_key(*key));
+    if needs.needs_change && !scenario.changes_members() && !clients_change && !nodes_change {
         let at = Nanos(scenario.file.run.length.0 / 2);
         changes.insert("faults+".to_owned(), json!(format!("join n{} at {at}", scenario.file.nodes + 1)));
         in_words.push("one more node joins".to_owned());

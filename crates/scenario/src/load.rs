@@ -1,8 +1,8 @@
 //! Loads scenarios in three steps, and in one direction:
 //!
 //! 1. [`syntax`](crate::syntax) reads the text into a document.
-//! 2. [`overlay`](crate::overlay) applies the overrides to that document. This module then gives it its types, and makes
-//!    the checks that need no protocol.
+//! 2. [`overlay`](crate::overlay) applies the overrides to that document. This module then gives it its types, and
+//!    makes the checks that need no protocol.
 //! 3. [`resolve`](crate::resolve) completes the scenario with its protocol.
 
 pub(crate) mod check;

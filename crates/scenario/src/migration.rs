@@ -61,6 +61,22 @@ impl Scenario {
     pub fn has_former_behaviour(&self) -> bool {
         self.former.is_some()
     }
+
+    /// Returns a resolved scenario as the site of 39550568 ran it, for a link that it has made.
+    #[must_use]
+    pub fn of_former_link(mut self) -> Self {
+        if let Some(workload) = self.before_plain.take().filter(|_| !self.changes_members()) {
+            self.file.workload = *workload;
+        }
+
+        // The loader of that release gave these sentences their meaning, and its engine would not.
+        let mut sentences = self.unresolved.short_faults.iter().filter_map(|place| self.file.faults.get(*place));
+        if !sentences.any(|fault| matches!(fault.kind, Kind::Degrade(_) | Kind::Restart(_))) {
+            let source = self.file.source.take().map_or(String::new(), |source| source + "; ");
+            self.file.source = Some(source + "written by version 0.1.0 (39550568) with `splitbrain play`");
+        }
+        self
+    }
 }
 
 impl Prepared {
@@ -173,8 +189,8 @@ impl Prepared {
         self
     }
 
-    /// Keeps the verdict of a scenario that names the seed of a failure, if cb24a9e2 or an earlier release may have found
-    /// that seed. This is the only choice that depends on a verdict, and it must not grow.
+    /// Keeps the verdict of a scenario that names the seed of a failure, if cb24a9e2 or an earlier release may have
+    /// found that seed. This is the only choice that depends on a verdict, and it must not grow.
     fn with_expected_failure(mut self) -> Self {
         let Scenario { file, overrides, drawn, is_variant, .. } = &self.scenario;
         let is_as_written = overrides.is_empty() && drawn.is_none() && !is_variant;

@@ -1,6 +1,6 @@
 //! The second step of loading: overrides edit the document, as the user would edit the file.
 
-use crate::syntax::aliases::{CONFIG_KEYS, FAULT_KEYS, full_path, rename_keys, without_unit};
+use crate::syntax::aliases::{CONFIG_KEYS, FAULT_KEYS, full_path, is_of_protocol, rename_keys, without_unit};
 use crate::syntax::fault::{SHAPES, Statement};
 use crate::syntax::values::LINK_KEYS;
 use crate::syntax::verbatim::{is_text, keep_spelling, reaches_program};
@@ -43,16 +43,19 @@ pub fn set_value(scenario: &mut Value, path: &str, mut value: Value) -> Result<(
     }
     let full = if path == "clients" && value.is_object() { "workload".to_owned() } else { full_path(path) };
 
-    // The file may have a key of the protocol at its top.
-    let inner = full.strip_prefix("config.").filter(|inner| {
-        let key = inner.split(['.', '[', '+']).next().unwrap_or_default();
-        let is_same = |other: &String| {
-            other == key || CONFIG_KEYS.iter().any(|row| row.contains(&key) && row.contains(&&**other))
-        };
-        let mut strays = scenario.as_object().into_iter().flat_map(Object::keys);
-        strays.any(|other| is_same(other) && !ScenarioFile::KEYS.contains(&other.as_str()))
-    });
-    let path = inner.unwrap_or(&full);
+    // A key of the protocol stays where the file has it: at the top, or in `config`.
+    let inner = full.strip_prefix("config.").unwrap_or(&full);
+    let key = inner.split(['.', '[', '+']).next().unwrap_or_default();
+    let is_same =
+        |other: &String| other == key || CONFIG_KEYS.iter().any(|row| row.contains(&key) && row.contains(&&**other));
+    let has_key = |section: &Value| section.as_object().is_some_and(|keys| keys.keys().any(is_same));
+    let path = &if inner != full && has_key(scenario) && !ScenarioFile::KEYS.contains(&key) {
+        inner.to_owned()
+    } else if is_of_protocol(key) && has_key(&scenario["config"]) {
+        format!("config.{inner}")
+    } else {
+        full.clone()
+    };
 
     let Some(list) = path.strip_suffix('+') else { return apply_value(scenario, path, value) };
     let items = place(scenario, list)?;

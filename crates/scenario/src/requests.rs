@@ -19,7 +19,7 @@ pub(crate) fn parse(
     for (place, fault) in file.faults.iter().enumerate() {
         let (key, parsed) = match &fault.kind {
             Kind::Request(request) => ("request.op", catch_panic(|| parse_op(protocol, harness, request.op.trim()))),
-            Kind::Join(_) | Kind::Leave(_) if harness.administrator.is_none() => {
+            Kind::Join(_) | Kind::Leave(_) if harness.administrator.is_none() && !has_administrator(protocol) => {
                 (fault.kind.word(), catch_panic(|| parse_change(protocol, file, fault)))
             }
             _ => continue,
@@ -30,6 +30,11 @@ pub(crate) fn parse(
         }
     }
     ops
+}
+
+/// The harness cannot tell this if the configuration is invalid.
+fn has_administrator(protocol: &ProtocolType) -> bool {
+    protocol.members.is_some_and(|keys| keys.administrator.is_some())
 }
 
 /// Returns the request for each node that a `join` or a `leave` can hit.

@@ -59,7 +59,7 @@ impl Scenario {
             self.file.faults.iter_mut().for_each(crash_instead_of_kill);
         }
 
-        members::resolve(&mut self.file, protocol, found);
+        members::resolve(self, protocol, found);
         found.extend(repairs::useless_recovery(&self.file));
     }
 

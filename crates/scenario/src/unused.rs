@@ -60,7 +60,7 @@ impl Prepared {
     /// Says which reading runs, for the faults that have two.
     pub(crate) fn remarks(&self) -> Vec<String> {
         let Scenario { file, remarks, is_variant, .. } = &self.declared;
-        let of_repairs = (!is_variant && !file.is_generated()).then(|| repairs::remarks(file, &self.network));
+        let of_repairs = (!is_variant && !file.is_generated()).then(|| repairs::remarks(&self.declared, &self.network));
         let all = remarks.iter().cloned().chain(of_repairs.into_iter().flatten()).take(REMARKS_MAX);
         all.map(|remark| self.about_key(&remark.key, &remark.message)).collect()
     }

@@ -6,11 +6,12 @@ mod what_if;
 mod words;
 
 use crate::hunt::futures::Futures;
+use serde_json::json;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Expect, Finished, Problem, Runnable, Scenario, ScenarioError, SeedRange, Verdict};
-use trunk::{Change, Trunk, keeps_past};
+use trunk::{Change, Link, Trunk, keeps_past};
 use words::{Described, parse};
 
 pub use intervention::{Intervention, MessageChange};
@@ -176,13 +177,28 @@ impl Branches {
     /// Returns the interventions of a branch as JSON, for [`Branches::restore`].
     #[doc(hidden)]
     pub fn interventions(&self, branch: u32) -> Result<String, String> {
-        Ok(serde_json::to_string(&self.get(branch)?.changes).expect("a change is plain data"))
+        let changes = self.get(branch)?.changes.clone();
+        let link =
+            if self.trunk.is_of_former_link || changes.is_empty() { json!(changes) } else { json!(Link { changes }) };
+        Ok(link.to_string())
     }
 
     /// Adds one branch for each intervention, and returns the last.
     #[doc(hidden)]
     pub fn restore(&mut self, interventions: &str) -> Result<u32, String> {
-        let changes: Vec<Change> = serde_json::from_str(interventions).map_err(|error| Problem::in_json(&error))?;
+        let is_bare = interventions.trim_start().starts_with('[');
+        let changes = match is_bare {
+            true => serde_json::from_str(interventions),
+            false => serde_json::from_str(interventions).map(|Link { changes }| changes),
+        };
+        let changes: Vec<Change> = changes.map_err(|error| Problem::in_json(&error))?;
+
+        // Without an intervention, a link is only a scenario.
+        if is_bare && !changes.is_empty() && !self.trunk.is_of_former_link {
+            self.trunk.scenario = self.trunk.scenario.clone().of_former_link();
+            self.trunk.is_of_former_link = true;
+        }
+
         let (mut branch, mut now) = (Self::TRUNK, Nanos::ZERO);
         for change in changes {
             now = now.max(change.at);

@@ -83,7 +83,7 @@ impl Generator {
         let (nodes, target) = self.one_of(&[
             (node.clone(), json!(node)),
             ("the leader".to_owned(), json!("leader")),
-            ("a follower".to_owned(), json!("follower")),
+            ("follower".to_owned(), json!("follower")),
             ("n2 and n3".to_owned(), json!(["n2", "n3"])),
             ("a and b".to_owned(), json!(["n1", "n2"])),
         ]);

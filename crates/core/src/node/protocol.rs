@@ -205,7 +205,7 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// Checks the configuration for a cluster of `nodes` nodes.
     ///
     /// # Errors
-    /// Returns the invalid key in `config`, or `nodes`, and a sentence that names the value found and the values allowed.
+    /// Returns the invalid key in `config`, or `nodes`, and a sentence with the value found and the values allowed.
     fn check_config(config: &Self::Config, nodes: u32) -> Result<(), (&'static str, String)>;
 
     /// Replaces [`Node::configuration`] if it differs between nodes. Leave out what the checks would take for the

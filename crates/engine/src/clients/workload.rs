@@ -19,6 +19,7 @@ use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::outline::Outline;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use weights::Weights;
 
 mod arrivals;
 mod attempts;
@@ -29,6 +30,7 @@ mod read_back;
 mod script;
 mod settling;
 mod table;
+mod weights;
 
 use client::{Client, Open, Rotation};
 pub(crate) use open_load::OpenLoad;
@@ -150,18 +152,8 @@ impl Clients {
             client.bound = number < config.bound;
             client
         };
-        let weight = |name: &&str| match config.mix.get(*name) {
-            Some(weight) => u64::from(*weight),
-            None => u64::from(config.mix.is_empty()),
-        };
-        let proves = |name: &&str| family.proving.contains(name);
-        let weights: Vec<u64> = family.operations.iter().map(weight).collect();
-        let mut fresh_weights: Vec<u64> =
-            family.operations.iter().map(|name| weight(name) * u64::from(proves(name))).collect();
-        let has_progress = fresh_weights.iter().any(|weight| *weight > 0);
-        if !has_progress {
-            fresh_weights = family.operations.iter().map(|name| u64::from(proves(name))).collect();
-        }
+        let Weights { weights, fresh_weights, has_progress } = Weights::of(family, &config);
+
         // Growing lists would be copied several times in every run.
         let room = config.operations.min(ROOM_FOR_OPERATIONS) as usize + config.clients as usize;
         Clients {
@@ -172,7 +164,7 @@ impl Clients {
             reads_first: false,
             reads_from: None,
             unsupported: Vec::new(),
-            proving: family.operations.iter().map(proves).collect(),
+            proving: family.operations.iter().map(|name| family.proving.contains(name)).collect(),
             has_progress,
             retries: family.retries,
             has_copies: false,

@@ -69,7 +69,12 @@ impl TimedRun<'_> {
     fn narrate_trigger(&mut self, planned: usize) {
         let fault = &self.setup.faults[self.plan[planned].fault];
         if let (Some(fact), Some(emitter)) = (&fault.timing.when, self.plan[planned].emitter) {
-            let text = || format!("{emitter} has emitted {fact}, which triggers `{}`", fault.headline());
+            let when = match fault.timing.after.filter(|after| after.max > Nanos::ZERO) {
+                Some(after) if after.min == after.max => format!(" {} earlier", after.min),
+                Some(after) => format!(" {} to {} earlier", after.min, after.max),
+                None => String::new(),
+            };
+            let text = || format!("{emitter} has emitted {fact}{when}, which triggers `{}`", fault.headline());
             self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
         }
     }

@@ -78,18 +78,23 @@ impl TimedRun<'_> {
             self.heal_everything()
         } else {
             let peers: Vec<NodeId> = peer.map_or_else(|| NodeId::all(self.setup.nodes).collect(), |peer| vec![peer]);
-            let mut healed = self.heal_one_way(nodes, &peers);
+
+            // A node that another fault isolates stays isolated, unless the repair names that link.
+            let mut spared = self.link_faults();
+            spared.retain(|other| peer.is_none() && self.targets.is_around_others(*other, nodes));
+
+            let mut healed = self.heal_one_way(nodes, &peers, &spared);
             if !one_way {
-                healed.extend(self.heal_one_way(&peers, nodes));
+                healed.extend(self.heal_one_way(&peers, nodes, &spared));
             }
             if peer.is_none() && self.faults_compose {
                 healed.extend(self.transport.client_cuts.heal_nodes(nodes, one_way));
             }
 
             if self.runs_as_written() {
-                healed.extend(self.restore_one_way(nodes, &peers));
+                healed.extend(self.restore_one_way(nodes, &peers, &spared));
                 if !one_way {
-                    healed.extend(self.restore_one_way(&peers, nodes));
+                    healed.extend(self.restore_one_way(&peers, nodes, &spared));
                 }
             }
             healed.iter().for_each(|by| self.end_if_healed(*by));
@@ -159,7 +164,12 @@ impl TimedRun<'_> {
     }
 
     /// Ends the holds and degrades of some links. Returns the occurrences that have lost links.
-    fn restore_one_way(&mut self, senders: &[NodeId], receivers: &[NodeId]) -> BTreeSet<usize> {
+    fn restore_one_way(
+        &mut self,
+        senders: &[NodeId],
+        receivers: &[NodeId],
+        spared: &BTreeSet<usize>,
+    ) -> BTreeSet<usize> {
         let is_hit = |(from, to): &Ends| {
             let mut freed = from.iter().filter(|node| senders.contains(node));
             freed.any(|sender| to.iter().any(|node| node != sender && receivers.contains(node)))
@@ -168,7 +178,7 @@ impl TimedRun<'_> {
 
         for Cut { by, from, to, .. } in self.transport.holds.links().to_vec() {
             let held = [(from, to)];
-            if is_hit(&held[0]) {
+            if is_hit(&held[0]) && !spared.contains(&by) {
                 occurrences.insert(by);
                 let released = self.transport.holds.release(by, |link| link.from == held[0].0 && link.to == held[0].1);
                 for (from, to) in links_without(&held, senders, receivers) {
@@ -181,7 +191,7 @@ impl TimedRun<'_> {
         let all = || Vec::from_iter(NodeId::all(self.setup.nodes));
         for degraded in &mut self.degraded {
             let links = degraded.links.clone().unwrap_or_else(|| vec![(all(), all())]);
-            if links.iter().any(is_hit) {
+            if links.iter().any(is_hit) && !spared.contains(&degraded.by) {
                 occurrences.insert(degraded.by);
                 let left = degraded.links.insert(links_without(&links, senders, receivers));
                 self.transport.network.narrow(degraded.by, left);
@@ -192,12 +202,12 @@ impl TimedRun<'_> {
     }
 
     /// Returns the partitions that have lost links.
-    fn heal_one_way(&mut self, senders: &[NodeId], receivers: &[NodeId]) -> BTreeSet<usize> {
+    fn heal_one_way(&mut self, senders: &[NodeId], receivers: &[NodeId], spared: &BTreeSet<usize>) -> BTreeSet<usize> {
         let mut occurrences = BTreeSet::new();
         for Cut { by, from, to, around, .. } in self.transport.network.cuts().to_vec() {
             let (freed, other_senders): (Vec<NodeId>, _) = from.iter().partition(|node| senders.contains(node));
             let other_receivers: Vec<NodeId> = to.iter().copied().filter(|node| !receivers.contains(node)).collect();
-            if freed.is_empty() || other_receivers.len() == to.len() {
+            if freed.is_empty() || other_receivers.len() == to.len() || spared.contains(&by) {
                 continue;
             }
 

@@ -1,7 +1,8 @@
 //! Finds the nodes, links and clients that a fault affects at the time when it occurs.
 //!
 //! All faults of one instant find their targets before the first one applies, so `leader` and `follower` see the same
-//! leader. A random target is a member that the fault can change. A repair hits what a fault with the same word has hit.
+//! leader. A random target is a member that the fault can change. A repair hits what a fault with the same word has
+//! hit.
 
 use crate::faults::declared::{Fault, Kind, Party, Target};
 use crate::faults::plan::{Action, Links, NodeFault, Whom};
@@ -21,6 +22,8 @@ pub(crate) struct Targets {
     repaired_words: Vec<Target>,
     /// The nodes that faults with one of these targets have hit.
     hits: Vec<Hit>,
+    /// For each occurrence on the links of some nodes, these nodes. `None` if no `heal` asks for them.
+    centres: Option<SortedMap<usize, Vec<NodeId>>>,
 }
 
 #[derive(Clone, Copy)]
@@ -45,7 +48,14 @@ impl Targets {
             claims: Vec::new(),
             repaired_words,
             hits: Vec::new(),
+            centres: faults.iter().any(|fault| matches!(fault.kind, Kind::Heal(_))).then(SortedMap::new),
         }
+    }
+
+    /// Returns whether an occurrence is on the links of other nodes than these.
+    pub fn is_around_others(&self, by: usize, nodes: &[NodeId]) -> bool {
+        let centres = self.centres.as_ref().and_then(|centres| centres.get(&by));
+        centres.is_some_and(|centres| !centres.iter().any(|centre| nodes.contains(centre)))
     }
 
     pub fn wait(&mut self, planned: usize) {
@@ -166,6 +176,9 @@ impl TimedRun<'_> {
             _ => {}
         }
 
+        if self.fault_of(by).shape().is_some_and(|shape| shape.target().is_some()) {
+            self.targets.centres.iter_mut().for_each(|centres| _ = centres.insert(by, nodes.clone()));
+        }
         if !is_repair && target != Target::All {
             let hits = nodes.iter().map(|&node| Hit { by, target, node });
             self.targets.claims.extend(hits.clone());
@@ -185,7 +198,7 @@ impl TimedRun<'_> {
         }
     }
 
-    /// Returns `count` nodes. It keeps the drawn ones that the occurrence can change, and prefers such nodes for the rest.
+    /// Returns `count` nodes. It prefers those that the occurrence can change, and among them the drawn ones.
     fn with_substitutes(&self, by: usize, drawn: Vec<NodeId>, count: usize) -> Vec<NodeId> {
         let mut nodes = drawn.clone();
         nodes.extend(self.draws.substitutes(&self.plan[by]).into_iter().filter(|node| !drawn.contains(node)));

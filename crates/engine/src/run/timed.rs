@@ -132,7 +132,6 @@ impl<'s> TimedRun<'s> {
         let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
         draws.orders_by_key = blueprint.revision <= Revision::Fifth;
         let plan = draws.ahead(&setup.faults);
-        let count_of_nodes = setup.nodes as usize;
 
         let (salt, counts_losses) = (blueprint.surroundings.salt, blueprint.counts_losses);
         let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins, salt, counts_losses });
@@ -165,12 +164,12 @@ impl<'s> TimedRun<'s> {
             draws,
             ahead: Vec::new(),
             queued_fault: None,
-            corrupted: vec![Vec::new(); count_of_nodes],
-            lossy_disks: vec![false; count_of_nodes],
+            corrupted: vec![Vec::new(); setup.nodes as usize],
+            lossy_disks: vec![false; setup.nodes as usize],
             queued_crashes: Vec::new(),
             faults_compose,
             blocking: Vec::new(),
-            gone: vec![false; count_of_nodes],
+            gone: vec![false; setup.nodes as usize],
             lasting: Lasting::default(),
             machines: Machines::new(&harness),
             cuts_off: cut_off,

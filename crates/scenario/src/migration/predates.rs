@@ -18,14 +18,15 @@ const KEYS: [(&str, &str); 5] = [
     ),
     (
         "/workload",
-        "clients operations ops requests transactions keys mix timeout backoff deadline think roam bound arrivals script",
+        "clients operations ops requests transactions keys mix timeout backoff deadline think roam bound arrivals \
+         script",
     ),
     ("/run", "for duration seed after_faults events survivors core cut_off read_back redraw draws"),
     ("/disk", "sync fsync budget"),
 ];
 
-const KINDS: &str = "crash pause slow partition hold degrade disk-stall disk-slow disk-full disk-lie disk-corrupt clock \
-                     bit-rot restart resume heal request plant";
+const KINDS: &str = "crash pause slow partition hold degrade disk-stall disk-slow disk-full disk-lie disk-corrupt \
+                     clock bit-rot restart resume heal request plant";
 
 const KEYS_OF_FAULTS: &str = "type kind name at start time every when whenever after seeds chance probability for \
                               duration restart_after heal_after until target targets node nodes inside again unsynced \

@@ -90,7 +90,8 @@ impl<'c> Cluster<'c> {
     /// Adds the lines that work to an error in a fault. A hint at a slip stays last, because it becomes a label.
     pub fn advise(&self, Problem { message, .. }: &mut Problem, written: &Value, readings: &[Value]) {
         if self.advice_left.replace(self.advice_left.get().saturating_sub(1)) > 0 {
-            let lines = advice::lines(written, readings, self.names, &|fault| self.accepts(fault));
+            let nodes = self.protocol.as_ref().map_or(0, |known| known.file.nodes);
+            let lines = advice::lines(written, readings, self.names, nodes, &|fault| self.accepts(fault));
             message.insert_str(message.find("; did you mean ").unwrap_or(message.len()), &lines);
         }
     }

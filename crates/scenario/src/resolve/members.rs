@@ -2,7 +2,7 @@
 
 use crate::load::read;
 use crate::protocol::ProtocolType;
-use crate::{Problem, ScenarioFile};
+use crate::{Problem, Scenario, ScenarioFile};
 use serde_json::{Value, json};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{MemberKeys, NodeId, SortedMap};
@@ -25,7 +25,11 @@ pub(crate) fn nodes_needed(fault: &Fault) -> u32 {
 
 /// Adds the nodes that join to the cluster, and tells the protocol who is a member at the start. The keys that the
 /// scenario sets stay as they are.
-pub(super) fn resolve(file: &mut ScenarioFile, protocol: &ProtocolType, found: &mut Vec<Problem>) {
+pub(super) fn resolve(
+    Scenario { file, remarks, .. }: &mut Scenario,
+    protocol: &ProtocolType,
+    found: &mut Vec<Problem>,
+) {
     let Some(MemberKeys { first, administrator, .. }) = protocol.members else { return };
     if !file.faults.iter().any(changes_members) {
         return;
@@ -38,6 +42,13 @@ pub(super) fn resolve(file: &mut ScenarioFile, protocol: &ProtocolType, found: &
         found.extend(
             newcomers.iter().filter_map(|(node, place)| hit_before_joining(file, *node, *place, first, counted)),
         );
+
+        // Only the last nodes look like newcomers.
+        let last_member = NodeId::all(counted).filter(|node| !newcomers.contains_key(node)).max();
+        if let Some((node, place)) = newcomers.iter().find(|(node, _)| Some(**node) < last_member) {
+            let text = format!("lets {node} begin outside, so fewer than {counted} nodes are members at the start");
+            remarks.push(Problem::at(format!("faults[{place}]"), text));
+        }
         if administrator.is_some() || !newcomers.is_empty() {
             let members = NodeId::all(counted).filter(|node| !newcomers.contains_key(node));
             file.config.insert(first.to_owned(), json!(Vec::from_iter(members)));

@@ -27,7 +27,10 @@ fn synonyms(has_key: impl Fn(&str) -> bool, pairs: &[[&'static str; 2]]) -> Vec<
 
 /// Rewrites all configurations of a scenario.
 pub(super) fn rename_keys(file: &mut ScenarioFile, protocol: &ProtocolType) -> Result<(), Problem> {
-    let has_key = |key: &str| has_key(protocol, key);
+    rename_keys_to(file, &|key| has_key(protocol, key))
+}
+
+fn rename_keys_to(file: &mut ScenarioFile, has_key: &dyn Fn(&str) -> bool) -> Result<(), Problem> {
     let rewriter = Rewriter { keys: synonyms(has_key, &KEYS), workloads: synonyms(has_key, &WORKLOADS) };
 
     rewriter.rewrite(&mut file.config, "config")?;
@@ -148,3 +151,6 @@ pub(crate) fn add_to_schema(schema: &mut Value) {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,6 +1,6 @@
 //! Finds the faults that cannot do what their words suggest, because of what else the scenario has.
 
-use crate::{Problem, ScenarioFile};
+use crate::{Problem, Scenario, ScenarioFile};
 use splitbrain_core::node::SortedSet;
 use splitbrain_engine::faults::declared::{Fault, Kind, Target};
 use splitbrain_engine::network::model::NetworkModel;
@@ -55,9 +55,9 @@ pub(super) fn useless_recovery(file: &ScenarioFile) -> Option<Problem> {
     Some(Problem::at(format!("faults[{place}]"), why))
 }
 
-/// Returns a remark for the first `heal` and the first `resume` that have nothing to end, and for the first latency
-/// that is shorter than the usual one.
-pub(crate) fn remarks(file: &ScenarioFile, network: &NetworkModel) -> Vec<Problem> {
+/// Returns a remark for the first `heal` and the first `resume` that have nothing to end, and for the first sentence
+/// whose latency is shorter than the usual one.
+pub(crate) fn remarks(Scenario { file, unresolved, .. }: &Scenario, network: &NetworkModel) -> Vec<Problem> {
     let mut remarks = Vec::new();
     let mut remark = |place: usize, text: String| remarks.push(Problem::at(format!("faults[{place}]"), text));
 
@@ -77,15 +77,10 @@ pub(crate) fn remarks(file: &ScenarioFile, network: &NetworkModel) -> Vec<Proble
 
     let usual = network.models.iter().map(|link| link.latency.median()).min().unwrap_or_default();
     let latencies = network.changes.iter().take(file.faults.len()).map(|change| Some(change.latency.as_ref()?.max()));
-    if let Some((place, Some(latency))) =
-        latencies.enumerate().find(|(_, latency)| latency.is_some_and(|it| it < usual))
-    {
-        remark(
-            place,
-            format!(
-                "makes links faster, because it sets their latency to {latency}; to add it, write `delay messages by {latency}`"
-            ),
-        );
+    let mut of_sentences = latencies.enumerate().filter(|(place, _)| unresolved.short_faults.contains(place));
+    if let Some((place, Some(latency))) = of_sentences.find(|(_, latency)| latency.is_some_and(|it| it < usual)) {
+        let advice = format!("to add it, write `delay messages by {latency}`");
+        remark(place, format!("makes links faster, because it sets their latency to {latency}; {advice}"));
     }
     remarks
 }

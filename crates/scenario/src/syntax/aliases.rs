@@ -107,7 +107,7 @@ pub fn with_usual_keys(mut document: Value) -> Value {
     document
 }
 
-fn is_of_protocol(key: &str) -> bool {
+pub(crate) fn is_of_protocol(key: &str) -> bool {
     let is_alias = || PATHS.iter().any(|(others, _)| others.contains(&key));
     !ScenarioFile::KEYS.contains(&key) && !LOOSE_KEYS.contains(&key) && !key.contains('.') && !is_alias()
 }
@@ -180,7 +180,8 @@ pub(crate) fn rename_link_keys(keys: &mut Object) {
     }
 }
 
-/// Returns the usual form of a path: `latency` is `network.latency`. A key that a scenario lacks belongs to the protocol.
+/// Returns the usual form of a path: `latency` is `network.latency`. A key that resembles none of a scenario
+/// belongs to the protocol.
 pub fn full_path(path: &str) -> String {
     let mut path = path.strip_prefix("clients.").map_or(path.to_owned(), |key| format!("workload.{key}"));
     for (others, usual) in PATHS {
@@ -191,5 +192,5 @@ pub fn full_path(path: &str) -> String {
     }
 
     let key = path.split(['.', '[', '+']).next().unwrap_or_default();
-    if is_of_protocol(key) { format!("config.{path}") } else { path }
+    if is_of_protocol(key) && !may_be_slip(key) { format!("config.{path}") } else { path }
 }

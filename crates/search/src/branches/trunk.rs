@@ -20,6 +20,13 @@ pub(crate) struct Change {
     pub seed: Option<u64>,
 }
 
+/// The interventions of a link. Those of 39550568 are a bare list.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Link {
+    pub changes: Vec<Change>,
+}
+
 /// The run from which all branches grow.
 pub(crate) struct Trunk {
     pub entry: Entry,
@@ -27,6 +34,8 @@ pub(crate) struct Trunk {
     pub scenario: Scenario,
     /// The expectations that also make sense with other faults.
     pub of_branches: Expect,
+    /// Whether it runs as in 39550568.
+    pub is_of_former_link: bool,
 }
 
 impl Trunk {
@@ -39,7 +48,7 @@ impl Trunk {
         if let Some(check) = scenario.file.expect.violates.clone().filter(is_new_check) {
             of_branches.holds.push(check);
         }
-        Trunk { entry: entry.clone(), seed, scenario, of_branches }
+        Trunk { entry: entry.clone(), seed, scenario, of_branches, is_of_former_link: false }
     }
 
     pub fn load(&self, changes: &[Change]) -> Result<Box<dyn Runnable>, String> {

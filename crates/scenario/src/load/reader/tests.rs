@@ -63,7 +63,16 @@ fn every_wrong_value_gives_the_error_of_the_library() {
             *changed.pointer_mut(&pointer).unwrap() = replacement.clone();
 
             let ours = read::<Sample>(&changed).map_err(|error| error.to_string());
-            let theirs = serde_path_to_error::deserialize(&changed).map_err(|error| error.to_string());
+            let library = |value: &Value| serde_path_to_error::deserialize(value).map_err(|error| error.to_string());
+            let mut theirs = library(&changed);
+
+            // A section without content is empty.
+            let expects =
+                |what: &str| theirs.as_ref().is_err_and(|error| error.contains(&format!("null, expected {what}")));
+            if ours != theirs && (expects("a map") || expects("struct") || expects("a sequence")) {
+                *changed.pointer_mut(&pointer).unwrap() = if expects("a sequence") { json!([]) } else { json!({}) };
+                theirs = library(&changed);
+            }
 
             // Only the words for a name that lacks its value are our own.
             let theirs = theirs.map_err(|error| match error.split_once("unit variant, expected") {

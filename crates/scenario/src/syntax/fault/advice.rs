@@ -4,7 +4,7 @@
 use super::{Object, Sentence, TRIGGERS, is_time, verbs};
 use crate::load::read;
 use serde_json::{Value, json};
-use splitbrain_core::node::{Chance, NodeRole, Span};
+use splitbrain_core::node::{Chance, NodeId, NodeRole, Span};
 use splitbrain_core::spec::names::nearest;
 use splitbrain_engine::faults::declared::Party;
 
@@ -38,7 +38,7 @@ const EXAMPLES: [(&str, &str); 18] = [
     ("latency", "latency TIME PLACE"),
     ("delay", "delay messages PLACE by TIME"),
     ("one way", "cut FIRST->SECOND"),
-    ("one side", "partition FIRST from others"),
+    ("join", "join NEWCOMERS"),
     ("request", "request FIRST get k1"),
     ("plant", "plant nothing"),
     ("damage", r#"{ "damage": "NODES", "files": "*" }"#),
@@ -55,18 +55,26 @@ struct Clues {
     times: Object,
     /// The other times.
     amounts: Vec<String>,
+    /// The first node that the cluster lacks.
+    newcomer: NodeId,
 }
 
 /// Returns the text that follows an error: the `readings` that work, or else the nearest example that does.
-pub(crate) fn lines(written: &Value, readings: &[Value], names: &[NodeRole], works: &dyn Fn(&Value) -> bool) -> String {
-    let clues = Clues::of(written, names);
+pub(crate) fn lines(
+    written: &Value,
+    readings: &[Value],
+    names: &[NodeRole],
+    nodes: u32,
+    works: &dyn Fn(&Value) -> bool,
+) -> String {
+    let clues = Clues::of(written, names, NodeId::new(nodes));
 
     // Each attempt keeps less of what the user wrote.
-    let mut start = clues.times.clone();
-    start.retain(|key, _| !["for", "until"].contains(&key.as_str()));
+    let without = |keys: &[&str]| clues.times.clone().into_iter().filter(|(key, _)| !keys.contains(&&**key)).collect();
     let times = [
-        clues.times.clone(),
-        start,
+        without(&[]),
+        without(&["until"]),
+        without(&["for", "until"]),
         Object::from_iter([("at".into(), json!("1s"))]),
         Object::from_iter([("at".into(), json!("0s"))]),
     ];
@@ -74,7 +82,7 @@ pub(crate) fn lines(written: &Value, readings: &[Value], names: &[NodeRole], wor
 
     let mut faults: Vec<Value> = readings.iter().filter_map(working).collect();
     if faults.is_empty() {
-        let own = written.as_str().and_then(|text| Sentence::parse(text).ok());
+        let own = written.as_str().filter(|_| clues.verb() != "wipe").and_then(|text| Sentence::parse(text).ok());
         let own = own.map(|own| json!(format!("{} {}", own.verb, own.subject).trim_end()));
         let first = &clues.nodes[..clues.nodes.len().min(1)];
         let examples = [&clues.nodes[..], first, &[]].map(|nodes| clues.example(nodes));
@@ -90,18 +98,19 @@ pub(crate) fn lines(written: &Value, readings: &[Value], names: &[NodeRole], wor
 }
 
 impl Clues {
-    fn of(written: &Value, names: &[NodeRole]) -> Clues {
+    fn of(written: &Value, names: &[NodeRole], newcomer: NodeId) -> Clues {
         let text = if let Value::String(text) = written { text.clone() } else { flattened(written) };
         let is_mark = |c: char| c.is_whitespace() || ",;|()[]{}\"<>=@:".contains(c);
         let words = text.replace("->", " to ");
         let words = words.split(is_mark).map(|word| word.trim_matches(['.', '+', '#'])).filter(|word| !word.is_empty());
-        let words: Vec<String> = words.map(str::to_owned).collect();
+        let words: Vec<String> = words.flat_map(spelled_out).collect();
 
         let is_node = |word: &str| {
             let is_party = read::<Party>(&json!(word)).is_ok() && !["all", "next", "others", "clients"].contains(&word);
             is_party || names.iter().any(|role| role.name == word)
         };
-        let mut clues = Clues { words: words.clone(), nodes: Vec::new(), times: Object::new(), amounts: Vec::new() };
+        let mut clues =
+            Clues { words: words.clone(), nodes: Vec::new(), times: Object::new(), amounts: Vec::new(), newcomer };
         for (place, word) in words.iter().enumerate() {
             let before = place.checked_sub(1).map_or("", |place| words[place].as_str());
             let numbered = format!("n{}", word.trim_start_matches("node"));
@@ -112,6 +121,7 @@ impl Clues {
                 clues.nodes.extend((!clues.nodes.iter().any(|known| known == node)).then(|| node.to_owned()));
             } else if is_time(&json!(word)) {
                 let key = match before {
+                    _ if words.get(place + 1).is_some_and(|next| next == "after") && before != "for" => "after",
                     "for" | "duration" => "for",
                     "until" | "to" if clues.times.contains_key("at") => "until",
                     "every" => "every",
@@ -122,8 +132,10 @@ impl Clues {
                     true => clues.amounts.push(word.clone()),
                     false => _ = clues.times.insert(key.to_owned(), json!(word)),
                 }
-            } else if ["when", "whenever"].contains(&before) {
-                clues.times.insert(before.to_owned(), json!(word));
+            } else if ["when", "whenever"].contains(&before)
+                || before == "after" && word.starts_with(char::is_uppercase)
+            {
+                clues.times.insert(before.replace("after", "when"), json!(word));
                 clues.times.insert("by".to_owned(), json!("all"));
             }
         }
@@ -157,7 +169,6 @@ impl Clues {
             Some("join") if has("latency") => "delay",
             Some("latency") if !has("latency") => "delay",
             Some("cut") if has("to") => "one way",
-            Some("partition") if has("followers") => "one side",
             _ => {
                 let similar = || lower.iter().find_map(|word| nearest(word, &verbs::all()));
                 hinted(&HINTS[..1]).or(own).or_else(|| hinted(&HINTS)).or_else(similar).unwrap_or("crash")
@@ -176,7 +187,7 @@ impl Clues {
         let verb = self.verb();
         let is_share = |word: &&String| word.ends_with('%') && read::<Chance>(&json!(word)).is_ok();
         let has = |word: &str| self.words.iter().any(|found| found == word);
-        let usual = if verb == "one kind" || has("all") { "100%" } else { "20%" };
+        let usual = if verb == "one kind" || has("all") || has("messages") { "100%" } else { "20%" };
         let share = self.words.iter().find(is_share).map_or(usual, String::as_str);
         let follows = |node: &String, word| self.words.windows(2).any(|pair| pair[0] == word && pair[1] == *node);
         let place = match nodes {
@@ -194,8 +205,15 @@ impl Clues {
             .iter()
             .find(|(known, _)| *known == verb)
             .map_or(format!("{verb} NODES"), |(_, text)| text.to_string());
+
+        // The nodes after `from` are the other side.
+        let subject = self.words.split(|word| verb == "partition" && word == "from").next().unwrap_or_default();
+        let mut own = nodes.to_vec();
+        own.retain(|node| subject.len() == self.words.len() || subject.contains(node));
+        let listed = |usual: String| if own.is_empty() { usual } else { own.join(",") };
         let parts = [
-            ("NODES", if nodes.is_empty() { "n1".to_owned() } else { nodes.join(",") }),
+            ("NODES", listed("n1".to_owned())),
+            ("NEWCOMERS", listed(self.newcomer.to_string())),
             ("FIRST", first.to_owned()),
             ("SECOND", second.to_owned()),
             ("TIME", self.amounts.first().cloned().unwrap_or("50ms".to_owned())),
@@ -205,6 +223,18 @@ impl Clues {
         ];
         let text = parts.iter().fold(template, |text, (mark, part)| text.replace(mark, part));
         serde_json::from_str(&text).unwrap_or(Value::String(text))
+    }
+}
+
+/// Returns the nodes of a range such as `n1-n3`, or else the word itself.
+fn spelled_out(word: &str) -> Vec<String> {
+    const NODES_MAX: usize = 20;
+    let node = |name: &str| name.parse::<NodeId>().ok();
+    match word.split_once('-').or(word.split_once("..")).and_then(|(first, last)| node(first).zip(node(last))) {
+        Some((first, last)) => {
+            (first.index()..=last.index()).take(NODES_MAX).map(|index| NodeId::new(index as u32).to_string()).collect()
+        }
+        None => vec![word.to_owned()],
     }
 }
 

@@ -3,7 +3,7 @@
 use super::words::{Mark, Words};
 use super::{Object, Refusal, links};
 use serde_json::{Value, json};
-use splitbrain_core::node::NodeRole;
+use splitbrain_core::node::{NodeId, NodeRole};
 use splitbrain_core::spec::names::nearest;
 use splitbrain_engine::faults::declared::{KINDS, KindInfo};
 
@@ -81,6 +81,7 @@ pub(super) fn unknown_verb(word: &str) -> Refusal {
     let plan = crate::plans().into_iter().find(|plan| plan.name == word.replace('_', "-"));
     let hint = match (plan, nearest(word, &all())) {
         (Some(plan), _) => format!(r#"`{0}` is a plan: write "plan": "{0}" instead"#, plan.name),
+        _ if word.parse::<NodeId>().is_ok() => "in `[…]`, a sentence with a comma needs quotes".to_owned(),
         (None, Some(verb)) => format!("did you mean `{verb}`?"),
         (None, None) => "`splitbrain list faults` has all verbs".to_owned(),
     };

@@ -1,7 +1,8 @@
 //! The words of a subject, and the rules for nodes and groups.
 //!
 //! ```text
-//! node   = [ "the" | "a" | "an" ] [ "node" | "nodes" ] ( NAME | "leader of" GROUP | "all others" ) [ "node" | "nodes" ]
+//! node   = [ "the" | "a" | "an" ] [ "node" | "nodes" ] name [ "node" | "nodes" ]
+//! name   = NAME | "leader of" GROUP | "all others"
 //! nodes  = node { [ "," | "and" ] node }
 //! groups = nodes { ( "|" | "/" | "from" | "vs" | "<->" ) nodes } | nodes "->" nodes
 //! ```
@@ -216,7 +217,8 @@ impl<'n> Words<'n> {
         let number = self.rest.iter().rev().take(2).find(|word| word.parse::<u32>().is_ok());
         match (number, self.peek()) {
             (Some(number), _) => format!(
-                "`{number}` could be a node or a number of nodes: expected names such as `n1,n2`, `random` or `minority`"
+                "`{number}` could be a node or a number of nodes: expected names such as `n1,n2`, `random` or \
+                 `minority`"
             ),
             (None, Some(word)) => format!("found `{word}`, expected a target such as `n1` or `leader`"),
             (None, None) => "it does not say which nodes: expected a target such as `n1` or `leader`".to_owned(),

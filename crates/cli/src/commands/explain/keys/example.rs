@@ -40,6 +40,7 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         [.., "plant"] => r#"{ "at": "1s", "bugs": ["vote-not-persisted"] }"#,
         [.., "plant", "bugs"] => r#"["vote-not-persisted"]"#,
         ["faults", "request"] => r#"{ "at": "1s", "target": "n1", "op": "get k1" }"#,
+        ["faults", "join"] => r#"{ "at": "2s", "target": "n6" }"#,
         ["faults", "heal"] => r#"{ "at": "2s", "target": "n1" }"#,
         ["workload", "zones"] => r#"["east", "west"]"#,
         ["network", "rtt"] => r#"{ "east": { "west": "70ms" } }"#,

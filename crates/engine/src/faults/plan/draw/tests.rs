@@ -80,15 +80,18 @@ fn another_node_draws_other_targets_and_all_else_as_before() {
 }
 
 #[test]
-fn the_order_of_the_faults_in_the_file_decides_nothing() {
+fn the_faults_of_one_instant_keep_the_order_of_the_file() {
     let once = |target| Crash::new().on(target).at(Nanos(10));
     let order = |faults: [Fault; 3]| {
         let planned = draw(&faults);
         planned.into_iter().map(|planned| planned.whom).collect::<Vec<_>>()
     };
     let [one, two, all] = [once(Target::Node(NodeId::new(0))), once(Target::Node(NodeId::new(1))), once(Target::All)];
-    let forth = order([one.clone(), two.clone(), all.clone()]);
-    assert_eq!(forth, order([all, two, one]), "three faults of one moment");
+    let mut forth = order([one.clone(), two.clone(), all.clone()]);
+    assert_eq!(forth[0], Some(Whom::Nodes(vec![NodeId::new(0)])));
+
+    forth.reverse();
+    assert_eq!(forth, order([all, two, one]));
 }
 
 #[test]

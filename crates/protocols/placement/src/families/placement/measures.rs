@@ -24,7 +24,8 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
     Measure {
         info: MeasureInfo {
             name: MOVED,
-            about: "The share of the keys whose owner changes with the first join, leave or eviction",
+            about: "The share of the keys whose owner changes with the first join, leave or eviction. An \
+                    eviction needs a crash and `config.evict_after`",
             title: "keys moved",
             unit: Unit::Share,
             is_root: false,
