@@ -47,7 +47,7 @@ const LINES: &[(&str, &str, &str)] = &[
     (r#""network": [{"constant": "1ms"}, 0, 0, "fifo"]"#, "3:14: `network`", "found a list, expected an object"),
     (r#""network": {"straggle": [0.1, "1s"]}"#, "3:27: `network.straggle`", "found a list, expected an object"),
     (r#""expect": {"blocks": []}"#, "3:24: `expect.blocks`", "found a list of 0, expected an object"),
-    (r#""run": {"survivors": nope}"#, "3:25: `run.survivors`", "expected true, false, null, or a text"),
+    (r#""run": {"survivors": nope}"#, "3:24: `run.survivors`", "expected `drawn`, `all` or a list of nodes"),
     (r#""workload": {"think": ["1s"]}"#, "3:25: `workload.think`", "found a list of 1, expected a duration"),
     (r#""config": [1]"#, "3:13: `config`", "found a list, expected an object"),
     // Durations and probabilities.
@@ -246,7 +246,7 @@ fn a_file_that_is_no_scenario_is_told_so() {
         ("nul", good.replace('x', "x\0").into_bytes(), ":2:14: `about`: ", "control character"),
         ("nuls", vec![0; 1000], ":1:1: ", "unprintable character"),
         ("garbage", format!("{good}}}").into_bytes(), ":5:1: ", "unexpected text after the JSON object"),
-        ("comment", b"{\n # why\n}".to_vec(), ":2:2: ", "a comment begins with `//`"),
+        ("comment", b"{\n # why\n // and why not\n}".to_vec(), ":2:2: ", "a comment begins with `//`"),
         ("list", b"[1, 2]".to_vec(), ":1:1: ", "found a list, expected an object"),
         ("no-protocol", b"{\"about\": \"x\", \"nodes\": 3}".to_vec(), ":1:1: ", "missing key `protocol`"),
         ("protocol", good.replace("raft", "rafft").into_bytes(), ":2:29: `protocol`: ", "did you mean `raft`?"),

@@ -17,7 +17,7 @@ fn a_chart_that_shows_nothing_says_what_it_needs() {
         ("raft --vary nodes=3,5 --measure leaderless", "no run loses its leader"),
         ("raft paxos --compare --measure leaderless --set crashed=1", "paxos: no run had anything to measure"),
         ("raft --vary nodes=3,5 --measure in-doubt", "It needs sites that vote"),
-        ("hash-ring --vary nodes=3,5 --measure moved --set evict_after=1s", "`config.evict_after`"),
+        (r#"hash-ring --vary nodes=3,5 --measure moved --set mix={"join":1}"#, "`config.evict_after`"),
         (r#"raft --vary nodes=3,5 --set faults=[{"crash":{"when":"Installed","target":"n1"}}]"#, "never occurs"),
         (r#"load-balancer --compare --set faults=[{"disk-full":{"at":"1s","target":"all"}}]"#, "never has an effect"),
     ] {

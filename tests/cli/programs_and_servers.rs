@@ -34,9 +34,14 @@ fn each_takes_the_keys_of_the_other() {
             foreign["driver"] = json!(["./driver"]);
         }
         let mut written = scenario(protocol, &foreign);
-        let ran = splitbrain(&["validate", "--resolved", &file("foreign-keys", written.to_string())]);
+        // The program of `maelstrom` must exist.
+        let with_program = |value: &Value| value.to_string().replace("./node", "/bin/sh");
+        let ran = splitbrain(&["validate", "--resolved", &file("foreign-keys", with_program(&written))]);
         assert_eq!(ran.code, 0, "{}", ran.err);
-        own.as_object().unwrap().iter().for_each(|(key, value)| assert_eq!(&ran.json()["config"][key], value));
+        own.as_object()
+            .unwrap()
+            .iter()
+            .for_each(|(key, value)| assert_eq!(ran.json()["config"][key].to_string(), with_program(value)));
 
         written["node_config"] = json!({ "n1": foreign });
         written["faults"] = json!([{ "crash": { "at": "1s", "for": "1s", "target": "n1", "config": foreign } }]);

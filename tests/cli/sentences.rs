@@ -221,7 +221,7 @@ fn a_cluster_changes_its_members_at_the_given_times() {
 fn a_change_of_members_that_cannot_happen_never_passes() {
     for (protocol, faults, code, words) in [
         ("raft", json!(["leave n1 at 1s", "leave n1 at 2s"]), 5, "`leave n1 at 2s` had no effect"),
-        ("raft", json!(["join n6 when Elected", "leave n1 at 2s"]), 2, "`join n6 when Elected by any node`"),
+        ("raft", json!(["join n6 when Installed"]), 5, "join n6 when Installed"),
         ("raft", json!(["leave n1 at 1s for 1s"]), 2, "takes no time"),
         ("raft", json!(["members n1,n2 at 1s"]), 2, "has no administrator"),
         ("raft", json!(["leave n1 at 1s", "members leader at 2s"]), 2, "by their names"),

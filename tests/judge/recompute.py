@@ -237,6 +237,13 @@ METRICS: dict[str, Callable[[list[Run]], float | None]] = {
 }
 
 
+def points_in(program: str, folder: Path, kind: str | None) -> dict[tuple[str, str], list[Run]]:
+    points: dict[tuple[str, str], list[Run]] = defaultdict(list)
+    for row in rows(folder / "runs.csv"):
+        points[row["name"], row["x"]].append(read_run(program, folder / row["file"], kind))
+    return points
+
+
 def differences(program: str, folder: Path, options: list[str], metrics: list[str]) -> list[str]:
     measures = [word for metric in metrics for word in ("--measure", metric)]
     folders = ["--out", str(folder), "--runs", str(folder / "runs")]
@@ -244,15 +251,17 @@ def differences(program: str, folder: Path, options: list[str], metrics: list[st
     subprocess.run([program, "chart", *options, *measures, *common], stdout=subprocess.DEVNULL, check=True)
 
     kind = options[options.index("--operation") + 1] if "--operation" in options else None
-    points: dict[tuple[str, str], list[Run]] = defaultdict(list)
-    for row in rows(folder / "runs" / "runs.csv"):
-        points[row["name"], row["x"]].append(read_run(program, folder / "runs" / row["file"], kind))
+    first = points_in(program, folder / "runs", kind)
+    expected = []
+    for number, metric in enumerate(metrics, start=1):
+        own = folder / "runs" / f"plot-{number}"
+        points = points_in(program, own, kind) if own.exists() else first
+        expected += [(metric, place, runs) for place, runs in points.items()]
 
     wrong = []
-    expected = [(metric, place) for metric in metrics for place in points]
-    for (metric, place), row in zip(expected, rows(folder / "it.csv"), strict=True):
+    for (metric, place, runs), row in zip(expected, rows(folder / "it.csv"), strict=True):
         assert (row["name"], row["x"]) == place
-        value, drawn = METRICS[metric](points[place]), float(row["value"]) if row["value"] else None
+        value, drawn = METRICS[metric](runs), float(row["value"]) if row["value"] else None
         if value != drawn and (value is None or drawn is None or abs(value - drawn) > 1e-8):
             wrong.append(f"{metric} of {place}: the chart has {drawn}, the exported files give {value}")
     print(f"{len(expected) - len(wrong)} of {len(expected)} values agree: chart {' '.join(options)}")

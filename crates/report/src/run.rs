@@ -176,7 +176,15 @@ fn faults(summary: &Summary) -> Vec<String> {
         }
         row
     };
-    columns(&summary.faults.iter().map(row).collect::<Vec<_>>())
+    fault_lines(summary.faults.iter().map(row).collect())
+}
+
+/// Aligns the rows of faults. A long fault stands above its counters, so that it does not widen the other rows.
+pub(crate) fn fault_lines(mut rows: Vec<Vec<String>>) -> Vec<String> {
+    const LETTERS_MAX: usize = 60;
+    let take_long = |row: &mut Vec<String>| (row[0].len() > LETTERS_MAX).then(|| std::mem::take(&mut row[0]));
+    let above = Vec::from_iter(rows.iter_mut().map(take_long));
+    above.into_iter().zip(columns(&rows)).flat_map(|(fault, line)| fault.into_iter().chain([line])).collect()
 }
 
 /// Formats each planted bug with the number of times that it took effect.

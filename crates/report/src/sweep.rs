@@ -1,6 +1,6 @@
 //! Reports a sweep over many seeds as text.
 
-use crate::run::{command, command_on, command_with, fault_row};
+use crate::run::{command, command_on, command_with, fault_lines, fault_row};
 use crate::table::{columns, count, number};
 use crate::twice;
 use splitbrain_core::node::Nanos;
@@ -90,7 +90,7 @@ fn faults_and_bugs(report: &SweepReport) -> Vec<String> {
         }
         row
     };
-    for (place, line) in columns(&report.faults.iter().map(fault).collect::<Vec<_>>()).iter().enumerate() {
+    for (place, line) in fault_lines(report.faults.iter().map(fault).collect()).iter().enumerate() {
         lines.push(format!("{:<10} {line}", if place == 0 { "faults" } else { "" }));
     }
     let bug = |bug: &BugTotal| {

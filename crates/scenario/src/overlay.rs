@@ -183,7 +183,8 @@ fn take_over(keys: &mut Object, key: &str) {
     };
     let without = |key| without_unit(key).map_or(key, |(usual, _)| usual);
     keys.retain(|other, _| {
-        !replaced.contains(&other.as_str()) && without_unit(other).map_or(&**other, |(it, _)| it) != without(key)
+        let has_other_unit = other != key && without_unit(other).map_or(&**other, |(it, _)| it) == without(key);
+        !replaced.contains(&other.as_str()) && !has_other_unit
     });
 
     // `bin` and `args` each replace a part of the command.
