@@ -32,12 +32,13 @@ pub fn cause_of(
         }
         // No other call can fail in the same way.
         if is_error {
-            return power_failure_instead(job, calls).is_none_or(|control| passes(&control));
+            return power_failure_instead(job, calls, observed).is_none_or(|control| passes(&control));
         }
 
         // A power failure that spares some changes can pass by luck.
         let losses: &[bool] = if strike.action.is_power_failure() { &[true, false] } else { &[false] };
-        let has_passed = |loses_all: &bool| control(job, calls, *loses_all).is_some_and(|control| passes(&control));
+        let has_passed =
+            |loses_all: &bool| control(job, calls, observed, *loses_all).is_some_and(|control| passes(&control));
         losses.iter().all(has_passed)
     });
 
@@ -92,7 +93,7 @@ fn without_own_failpoint(branch: &Job) -> Option<Job> {
 }
 
 /// If the power fails after an error, it does so at an earlier packet instead.
-fn power_failure_instead(branch: &Job, calls: &Calls) -> Option<Job> {
+fn power_failure_instead(branch: &Job, calls: &Calls, observed: &Observed) -> Option<Job> {
     let mut changed = branch.clone();
     let Mutation { faults, inherited, prefix, length, .. } = changed.mutation.as_mut()?;
     faults.get(*inherited + 1..)?.iter().find(|fault| Severity::of(fault) == Severity::PowerFailure)?;
@@ -100,11 +101,11 @@ fn power_failure_instead(branch: &Job, calls: &Calls) -> Option<Job> {
     let crash = Failpoint::new(FailpointAction::Crash).on(faults[*inherited].target?).lasting(MILLISECOND);
     faults.splice(*inherited.., [crash]);
     *length = in_millis((*prefix)?) + MILLISECOND * 3;
-    control(&changed, calls, true)
+    control(&changed, calls, observed, true)
 }
 
 /// Moves the faults of a branch to an earlier packet of its node, after which there is data to lose too.
-fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
+fn control(branch: &Job, calls: &Calls, observed: &Observed, loses_all: bool) -> Option<Job> {
     let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
     let (own, time) = (faults.get(*inherited)?, (*prefix)?);
     let Kind::Failpoint(failpoint) = &own.kind else { return None };
@@ -112,7 +113,10 @@ fn control(branch: &Job, calls: &Calls, loses_all: bool) -> Option<Job> {
     let is_ordinary = |index: &usize| {
         let call = &calls.all[*index];
         let is_of_node = own.target == Some(call.node.into());
-        is_of_node && call.place.call == CallKind::Send && call.time < time && calls.has_data_after(*index)
+        // An inherited failpoint would take the call, and the control would pass without its fault.
+        let is_taken =
+            observed.strikes.iter().any(|strike| (strike.call.node, strike.call.time) == (call.node, call.time));
+        is_of_node && !is_taken && call.place.call == CallKind::Send && call.time < time && calls.has_data_after(*index)
     };
     let mut packets = (0..calls.all.len()).filter(is_ordinary);
     let distant = packets.clone().rfind(|index| calls.all[*index].time + DISTANCE <= time);
