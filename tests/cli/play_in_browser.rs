@@ -138,7 +138,7 @@ fn the_list_says_what_each_branch_contains() {
 #[test]
 #[ignore = "needs Chromium"]
 fn paxos_survives_a_lost_message_and_a_pause() {
-    let (_served, mut tab) = play(&["paxos"]);
+    let (_served, mut tab) = play(&["paxos", "--set", "mix={}"]);
     tab.go_to(220);
     let table = tab.text("#table td");
     assert!(["promised b", "accepted ", "learned "].iter().all(|words| table.contains(words)), "{table}");

@@ -326,7 +326,7 @@ fn the_text_of_a_link_stays_text_and_no_labels_overlap() {
     let markup = "<img src=x onerror=alert(1)></script>";
     let fault = json!({ "pause": "n1", "at": "1s", "for": "1s", "name": markup });
     let mut tab = Tab::open(&link_to(
-        &json!({ "about": markup, "protocol": "paxos", "nodes": 5, "faults": [fault] }).to_string(),
+        &json!({ "about": markup, "protocol": "paxos", "nodes": 5, "mix": {}, "faults": [fault] }).to_string(),
     ));
     assert!(tab.text("#about") == markup && tab.evaluate("document.images.length") == 0);
 
