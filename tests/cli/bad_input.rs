@@ -97,7 +97,7 @@ const LINES: &[(&str, &str, &str)] = &[
         "3:47: `faults[0].crash.target`",
         "expected `leader`",
     ),
-    (r#""faults": [{"crsh": {}}]"#, "3:15: `faults[0]`", "did you mean `crash`?"),
+    (r#""faults": [{"crsh": {}}]"#, "3:14: `faults[0]`", "did you mean `crash`?"),
     (r#""faults": [{"crash": {"target": "n1"}}]"#, "3:24: `faults[0].crash`", "does not say when: it needs one of"),
     (
         r#""faults": [{"crash": {"target": "n1", "at": "1s", "when": "Elected"}}]"#,

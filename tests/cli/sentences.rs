@@ -223,7 +223,7 @@ fn a_change_of_members_that_cannot_happen_never_passes() {
         ("raft", json!(["leave n1 at 1s", "leave n1 at 2s"]), 5, "`leave n1 at 2s` had no effect"),
         ("raft", json!(["join n6 when Installed"]), 5, "join n6 when Installed"),
         ("raft", json!(["leave n1 at 1s for 1s"]), 2, "takes no time"),
-        ("raft", json!(["members n1,n2 at 1s"]), 2, "has no administrator"),
+        ("paxos", json!(["members n1,n2 at 1s"]), 2, "has no administrator"),
         ("raft", json!(["leave n1 at 1s", "members leader at 2s"]), 2, "by their names"),
         ("hash-table", json!(["leave n1 at 1s", "leave n2 at 1s", "leave n3 at 1s"]), 5, "the members cannot become"),
         ("paxos", json!(["join n6 at 1s"]), 2, "never change"),

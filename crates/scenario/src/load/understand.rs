@@ -29,7 +29,10 @@ pub(super) fn understand(document: Value) -> Parsed {
     let (mut parts, zones) = (Parts::default(), zones(&document));
     match document {
         Value::Object(keys) => parts.keys = keys,
-        other => parts.problems.push(Problem::at("", format!("found {}, expected an object", kind_of(&other)))),
+        other => {
+            parts.problems.push(Problem::at("", format!("found {}, expected an object", kind_of(&other))));
+            parts.broken.extend(["protocol", "nodes"].map(str::to_owned));
+        }
     }
     values::expand(&mut parts.keys, &mut parts.problems);
     parts.set_strays_aside();
@@ -101,6 +104,9 @@ impl Parts {
     }
 
     fn needed<T: DeserializeOwned>(&mut self, key: &str) -> Option<T> {
+        if self.broken.contains(key) {
+            return None;
+        }
         let Some(value) = self.keys.remove(key) else {
             let kind = ProblemKind::MissingKey(key.to_owned());
             self.problems.push(Problem { kind, ..Problem::at("", format!("missing key `{key}`")) });

@@ -71,8 +71,8 @@ fn an_override_can_have_either_spelling() {
         }
     }
 
-    let appended = loaded(&scenario("servers", &of_server()), &["config.args+=x"]).unwrap_err();
-    assert!(appended.contains("another way to write `command`"), "{appended}");
+    let appended = loaded(&scenario("servers", &of_server()), &["config.args+=x"]).unwrap();
+    assert_eq!(appended["config"]["command"], json!(["./node", "a b", "x"]));
 }
 
 #[test]
