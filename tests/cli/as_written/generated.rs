@@ -77,6 +77,10 @@ impl Generator {
         Scenario { protocol, nodes: 5, latency: 2 + self.below(10), faults }
     }
 
+    pub fn fault_of(&mut self, kind: &str, from: u64) -> Fault {
+        std::iter::repeat_with(|| self.fault(from)).find(|fault| fault.kind == kind).unwrap()
+    }
+
     /// Returns a fault that begins after `from`. There are few times, so that faults often share one.
     pub fn fault(&mut self, from: u64) -> Fault {
         let node = format!("n{}", 1 + self.below(4));

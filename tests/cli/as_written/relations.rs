@@ -130,6 +130,8 @@ fn no_word_vanishes() {
 fn a_later_fault_never_changes_the_run_before_it() {
     for_seeds("later", 60, |draws, here| {
         let mut scenario = draws.scenario();
+        let (repair, repaired) = draws.one_of(&[("restart", "crash"), ("resume", "pause"), ("heal", "degrade")]);
+        scenario.faults.push(draws.fault_of(repair, 0));
         let past = |scenario: &Scenario| {
             let line = format!("trace it.json --seed 1 --json --until {LATER}ms");
             let ran = here.on(&scenario.with(Fault::sentence), &line);
@@ -141,7 +143,9 @@ fn a_later_fault_never_changes_the_run_before_it() {
 
         // A newcomer exists from the start, and so does the administrator.
         let later = std::iter::repeat_with(|| draws.fault(LATER)).find(|fault| !fault.changes_members()).unwrap();
-        scenario.faults.insert(draws.below(scenario.faults.len() as u64 + 1) as usize, later);
+        for later in [later, draws.fault_of(repaired, LATER)] {
+            scenario.faults.insert(draws.below(scenario.faults.len() as u64 + 1) as usize, later);
+        }
         assert!(before == past(&scenario), "{}", scenario.with(Fault::sentence));
     });
 }
