@@ -75,6 +75,16 @@ fn a_remark_in_the_source_is_no_stamp() {
 }
 
 #[test]
+fn members_that_are_null_are_all_nodes() {
+    for (protocol, key) in [("raft", "voters"), ("multi-paxos", "voters"), ("hash-table", "members")] {
+        let faults = r#"faults=["crash next every 1s for 100ms"]"#;
+        let line = ["run", protocol, "--set", faults, "--set", "duration=3s"];
+        let with_null = splitbrain(&[&line[..], &["--set", &format!("config.{key}=null")]].concat());
+        assert_eq!(with_null.value("digest"), splitbrain(&line).value("digest"), "{protocol}");
+    }
+}
+
+#[test]
 fn plain_paxos_decides_one_value_and_a_plain_ring_keeps_its_members() {
     let count = |line: &str, fact: &str| {
         on_case(&format!("trace {line} --seed 1")).out.lines().filter(|line| line.contains(fact)).count()

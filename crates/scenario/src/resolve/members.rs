@@ -107,7 +107,8 @@ fn hit_before_joining(file: &ScenarioFile, node: NodeId, place: usize, first: &s
 /// Returns the members at the start of a resolved scenario.
 pub(crate) fn first_members(file: &ScenarioFile, protocol: &ProtocolType) -> FirstMembers {
     let Some(MemberKeys { first, administrator, .. }) = protocol.members else { return FirstMembers::default() };
-    let Some(members) = file.config.get(first).and_then(|members| read::<Vec<NodeId>>(members).ok()) else {
+    let listed = file.config.get(first).filter(|members| !members.is_null());
+    let Some(members) = listed.and_then(|members| read::<Vec<NodeId>>(members).ok()) else {
         return FirstMembers { members: NodeId::all(file.nodes).collect(), outside: Vec::new() };
     };
 
