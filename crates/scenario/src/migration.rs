@@ -99,8 +99,8 @@ impl Prepared {
     }
 
     fn fifth_engine(&self) -> Option<FormerBehaviour> {
-        let difference = "a random target can be down, `heal` ends only partitions, and faults of one instant have \
-                          another order";
+        let difference = "a random target can be down, `heal` ends only partitions, clients ask nodes that have not \
+                          joined, and faults of one instant have another order";
         let has_faults = !self.scenario.file.faults.is_empty();
         has_faults.then_some(FormerBehaviour { revision: Revision::Fifth, difference, is_mistake: false })
     }

@@ -141,12 +141,38 @@ fn a_later_fault_never_changes_the_run_before_it() {
         let before = past(&scenario);
         assert!(before.len() > 100, "{scenario:?}");
 
-        // A newcomer exists from the start, and so does the administrator.
+        // The administrator has steps from the start. The next test covers it.
         let later = std::iter::repeat_with(|| draws.fault(LATER)).find(|fault| !fault.changes_members()).unwrap();
         for later in [later, draws.fault_of(repaired, LATER)] {
             scenario.faults.insert(draws.below(scenario.faults.len() as u64 + 1) as usize, later);
         }
         assert!(before == past(&scenario), "{}", scenario.with(Fault::sentence));
+    });
+}
+
+#[test]
+fn a_later_change_of_members_or_disks_changes_nothing_for_clients_before_it() {
+    for_seeds("later-members", 48, |draws, here| {
+        let protocol = draws.one_of(&["raft", "multi-paxos", "hash-table", "hash-ring"]);
+        let later = draws.one_of(&["join n6", "leave n3", "disk-stall n2"]);
+        let earlier = draws.one_of(&["crash n1", "isolate n2", "loss 10%", "pause random", "crash next"]);
+        let mut faults = vec![format!("{earlier} at 500ms for 400ms")];
+
+        let line = format!("trace it.json --seed {} --until {LATER}ms", draws.below(100));
+        let past = |faults: &[String]| {
+            let scenario = json!({ "protocol": protocol, "nodes": 5, "duration": "3s", "faults": faults });
+            let trace = here.on(&scenario, &line).out;
+            let without_step = |line: &str| {
+                let [time, _, what @ ..] = &Vec::from_iter(line.split_whitespace())[..] else { return None };
+                what.first()?.starts_with('c').then(|| format!("{time} {}", what.join(" ")))
+            };
+            Vec::from_iter(trace.lines().filter(|line| !line.starts_with(' ')).filter_map(without_step))
+        };
+        let before = past(&faults);
+        assert!(before.len() > 100, "{protocol}: {faults:?}");
+
+        faults.push(format!("{later} at {}ms", LATER + 300));
+        assert!(before == past(&faults), "{protocol}: {faults:?}");
     });
 }
 

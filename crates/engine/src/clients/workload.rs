@@ -67,6 +67,8 @@ const FINAL_READ: &str = "final-read";
 pub(crate) struct Clients {
     config: WorkloadConfig,
     rotation: Rotation,
+    /// The nodes that have not joined the cluster yet.
+    unknown_nodes: Vec<NodeId>,
     /// The name and the weight of each operation, in the order of the family's table.
     names: &'static [&'static str],
     weights: Vec<u64>,
@@ -158,6 +160,7 @@ impl Clients {
         let room = config.operations.min(ROOM_FOR_OPERATIONS) as usize + config.clients as usize;
         Clients {
             rotation: Rotation { count: nodes, only: Vec::new() },
+            unknown_nodes: Vec::new(),
             names: family.operations,
             weights,
             fresh_weights,

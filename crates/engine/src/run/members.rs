@@ -24,6 +24,7 @@ impl Membership {
 impl TimedRun<'_> {
     pub fn join(&mut self, by: usize, nodes: &[NodeId]) {
         let wanted = self.membership.wanted.iter().chain(nodes).copied().collect();
+        self.clients.learn_of(nodes);
         self.change_members(by, nodes, wanted);
     }
 
@@ -64,6 +65,7 @@ impl TimedRun<'_> {
             return;
         }
 
+        self.clients.learn_of(members);
         self.membership.wanted = members.iter().copied().collect();
         self.membership.outside = NodeId::all(self.members).filter(|node| !members.contains(node)).collect();
 

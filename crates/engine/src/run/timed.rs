@@ -8,7 +8,7 @@ use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::panics::catch_panic;
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyOutcome, Blueprint, Layout};
-use crate::faults::declared::Fault;
+use crate::faults::declared::{Fault, Kind};
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{Draws, Planned};
 use crate::observe::checks::Judge;
@@ -141,7 +141,10 @@ impl<'s> TimedRun<'s> {
         operations.start_workload(setup.workload.keys, nodes.configuration().as_ref());
 
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
-        let mut clients = clients_of(setup, family, operations, &harness);
+        let has_joins = setup.faults.iter().any(|fault| matches!(fault.kind, Kind::Join(_)));
+        let hides_newcomers = has_joins && blueprint.revision > Revision::Fifth;
+        let newcomers = if hides_newcomers { &blueprint.first_members.outside[..] } else { &[] };
+        let mut clients = clients_of(setup, family, operations, &harness, newcomers);
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
         clients.guest_ops = blueprint.guest_ops;
@@ -282,7 +285,13 @@ impl<'s> TimedRun<'s> {
 }
 
 /// Creates the clients, or the connections of an open load.
-fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, harness: &Harness) -> Clients {
+fn clients_of(
+    setup: &Setup,
+    family: &Outline,
+    operations: Rc<dyn Operations>,
+    harness: &Harness,
+    newcomers: &[NodeId],
+) -> Clients {
     let open_load = OpenLoad::new(setup, harness.has_local_clients);
     let mut workload = setup.workload.clone();
     workload.clients = open_load.as_ref().map_or(workload.clients, |load| load.pool.size);
@@ -294,6 +303,9 @@ fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, h
     let (members, draws) = (setup.nodes - harness.helpers, setup.draws(Draw::is_of_clients));
     let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, draws);
     clients.enter_at(&harness.abilities.entry_nodes);
+    if !newcomers.is_empty() && harness.abilities.entry_nodes.is_empty() && !harness.has_local_clients {
+        clients.leave_out(newcomers);
+    }
     (clients.reads_first, clients.reads_from) = (harness.abilities.reads_first, harness.abilities.reads_from);
     clients.unsupported.clone_from(&harness.abilities.unsupported);
     clients.start_nearby(&setup.client_zones);

@@ -144,6 +144,29 @@ impl Clients {
         }
     }
 
+    /// Lets the clients begin as if these nodes did not exist. Each is known again after [`Clients::learn_of`].
+    pub fn leave_out(&mut self, newcomers: &[NodeId]) {
+        let known = Vec::from_iter(NodeId::all(self.rotation.count).filter(|node| !newcomers.contains(node)));
+        if known.is_empty() {
+            return;
+        }
+
+        self.rotation = Rotation { count: known.len() as u32, only: known };
+        self.unknown_nodes = newcomers.to_vec();
+        for client in self.clients.iter_mut().filter(|client| !client.bound) {
+            client.turn = NodeId::new(below(client.waits.at(0), self.rotation.count.into()) as u32);
+            client.asks = self.rotation.node(client.turn);
+        }
+    }
+
+    /// Adds the newcomers among these nodes to the rotation.
+    pub fn learn_of(&mut self, members: &[NodeId]) {
+        for node in self.unknown_nodes.extract_if(.., |node| members.contains(node)) {
+            self.rotation.only.push(node);
+            self.rotation.count += 1;
+        }
+    }
+
     /// Binds every client to a node for the whole run.
     pub fn make_local(&mut self) {
         self.are_local = true;
