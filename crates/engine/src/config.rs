@@ -180,7 +180,10 @@ impl LinkChange {
             _ => None,
         };
 
-        let told = |key: &str| amount(key).map_or(key.to_owned(), |amount| format!("{key} {amount}"));
+        let told = |key: &str| match (key, self.straggle) {
+            ("straggle", Some(late)) if late.chance == Chance::ALWAYS => format!("a delay of {}", late.length.max),
+            _ => amount(key).map_or(key.to_owned(), |amount| format!("{key} {amount}")),
+        };
         Vec::from_iter(self.changes().into_iter().map(told)).join(", ")
     }
 }

@@ -193,22 +193,24 @@ fn faults(experiment: &Experiment, with_times: bool) -> Vec<String> {
     let most = experiment.points.iter().map(|point| point.ready.scenario().file.faults.len()).max().unwrap_or(0);
     let times: Vec<String> = (0..most).map(|index| fixed_times(experiment, index)).collect();
     let have_one_period: Vec<bool> = (0..most).map(|index| common_time(experiment, index, "every").is_some()).collect();
+    let common: Vec<Option<String>> = (0..most).map(|index| common_sentence(experiment, index)).collect();
     for point in &experiment.points {
         let mut names = Vec::new();
         let faults = &point.ready.scenario().file.faults;
         let declared = faults.len().saturating_sub(point.random_crashes());
         for (index, fault) in faults.iter().enumerate() {
+            let words = common[index].clone().unwrap_or_else(|| headline(fault));
             let name = if !experiment.file.controls.is_empty() {
                 // A chart with controls has an author, who has said whom the faults hit.
                 fault.kind.word().to_owned()
             } else if index < declared && fault.timing.seeds.is_some() {
-                format!("{} in some runs", headline(fault))
+                format!("{} in some runs", words)
             } else if index < declared && with_times && have_one_period[index] {
-                headline(fault) + &times[index]
+                words + &times[index]
             } else if index < declared && (fault.timing.every.is_some() || fault.timing.whenever.is_some()) {
-                format!("{} repeatedly{}", headline(fault), if with_times { &times[index] } else { "" })
+                format!("{} repeatedly{}", words, if with_times { &times[index] } else { "" })
             } else if index < declared {
-                headline(fault) + if with_times { &times[index] } else { "" }
+                words + if with_times { &times[index] } else { "" }
             } else {
                 format!("crash random nodes at {}", experiment.file.from)
             };
@@ -221,6 +223,14 @@ fn faults(experiment: &Experiment, with_times: bool) -> Vec<String> {
         }
     }
     sets.into_iter().map(some_of).collect()
+}
+
+/// Returns the words of a fault as a scenario has them, unless the chart varies them.
+fn common_sentence(experiment: &Experiment, index: usize) -> Option<String> {
+    let faults = experiment.points.iter().filter_map(|point| point.ready.scenario().file.faults.get(index));
+    let mut sentences = faults.map(Fault::sentence_without_times);
+    let first = sentences.next()?;
+    sentences.all(|other| other == first).then_some(first)?
 }
 
 fn headline(fault: &Fault) -> String {

@@ -30,9 +30,7 @@ impl Intervention {
 
     pub(super) fn describe(&self) -> String {
         match self {
-            Intervention::Fault(fault) => {
-                format!("{} at {}", fault.headline(), fault.timing.at.unwrap_or_default().min)
-            }
+            Intervention::Fault(fault) => fault.sentence(),
             Intervention::Message(MessageChange { from, to, name, .. }) => format!("change {from}->{to} {name}"),
         }
     }

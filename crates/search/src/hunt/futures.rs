@@ -162,7 +162,8 @@ fn in_words(fault: &Fault) -> String {
     let at = fault.timing.at.expect("each fault of a future has a start").min;
     // Only a fault that still repeats or reacts has kept its name.
     let when = if fault.name.is_some() { "from" } else { "at" };
-    format!("{} {when} {}", fault.clone().once(at, None).headline(), at.rounded())
+    let words = fault.sentence_without_times().unwrap_or_else(|| fault.clone().once(at, None).headline());
+    format!("{words} {when} {}", at.rounded())
 }
 
 /// Goes by the verdict, because that is what the user sees of a branch.

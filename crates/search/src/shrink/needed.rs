@@ -37,7 +37,9 @@ fn without_each(file: &ScenarioFile, keeps_config: bool) -> Vec<(String, Scenari
         }
     };
     for (place, fault) in file.faults.iter().enumerate() {
-        without(fault.headline(), &|rest| _ = rest.faults.remove(place));
+        without(fault.sentence_without_times().unwrap_or_else(|| fault.headline()), &|rest| {
+            _ = rest.faults.remove(place)
+        });
     }
     without(format!("node n{}", file.nodes), &|rest| rest.nodes = (file.nodes - 1).max(1));
     if file.workload.operations > 0 {

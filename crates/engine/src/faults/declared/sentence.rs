@@ -59,6 +59,13 @@ impl Fault {
         words.join(" ")
     }
 
+    /// Returns the sentence without its times, such as `loss 20% on n1`. `None` if the fault needs an object.
+    #[doc(hidden)]
+    pub fn sentence_without_times(&self) -> Option<String> {
+        let line = Fault { name: None, timing: Default::default(), ..self.clone() }.sentence();
+        (!line.starts_with('{')).then_some(line)
+    }
+
     /// Returns `None` if no verb fits.
     fn head(&self, keys: &Keys) -> Option<Head> {
         let head = |verb, subject, covers| Some(Head { verb, subject, covers });
