@@ -60,7 +60,8 @@ impl Scenario {
         }
 
         members::resolve(self, protocol, found);
-        found.extend(repairs::useless_recovery(&self.file));
+        // A fault with an error may be the one that stops the node.
+        found.extend(repairs::useless_recovery(&self.file).filter(|_| self.is_whole()));
     }
 
     fn read_pending_faults(&mut self, protocol: &ProtocolType) {

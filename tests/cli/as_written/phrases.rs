@@ -6,7 +6,7 @@ use crate::{Ran, folder};
 use std::path::Path;
 
 /// The words before the lines in an error.
-const LEADS: [&str; 2] = ["the nearest line that works is ", "write "];
+const LEADS: [&str; 3] = ["the nearest line that works is ", "the nearest lines that work are ", "write "];
 
 fn on_faults(here: &Path, faults: &[&str], line: &str) -> Ran {
     let items = String::from_iter(faults.iter().map(|fault| format!("  - {fault}\n")));
@@ -63,6 +63,54 @@ fn each_refusal_shows_lines_that_work() {
             assert!(!ran.err.contains(&format!("error: `faults[{place}]")), "{faults:?}, then `{line}`: {}", ran.err);
         }
     }
+}
+
+#[test]
+fn the_nearest_lines_mean_what_the_user_means() {
+    let here = folder("nearest-lines");
+    for (fault, advice) in [
+        ("crash all but n1 at 3s", "is `crash n2,n3,n4,n5 at 3s`"),
+        ("crash all nodes except the leader at 3s", "are 4 times `crash follower at 3s`"),
+        ("crash 2 followers at 3s for 1s", "are 2 times `crash follower at 3s for 1s`"),
+        ("kill two random nodes at 3s", "are 2 times `kill random at 3s`"),
+        ("crash a random follower at 3s", "is `crash follower at 3s`"),
+        ("crash the leader and a follower at 3s", "are `crash leader at 3s` and `crash follower at 3s`"),
+        ("crash a majority at 3s", "is `crash n1,n2,n3 at 3s`"),
+        ("restart crashed nodes at 4s", "is `recover all at 4s`"),
+        ("restart the nodes one by one every 2s", "is `restart next every 2s`"),
+        ("crash n1 at 2s and 4s", "are `crash n1 at 2s` and `crash n1 at 4s`"),
+        ("n1 crashes at 3s and restarts at 5s", "is `crash n1 at 3s until 5s`"),
+        ("n1 crashes at 3s and recovers after 2s", "is `crash n1 at 3s for 2s`"),
+        ("crash n1 until 5s", "is `crash n1 at 0s until 5s`"),
+        ("pause n1 2s at 3s", "is `pause n1 at 3s for 2s`"),
+        ("latency from 50ms to 100ms at 2s", "is `latency 50ms..100ms at 2s`"),
+        ("latency 1 s on n1 at 2s", "is `latency 1s on n1 at 2s`"),
+        ("cut leader->followers at 2s", "is `cut leader->others at 2s`"),
+        ("cut n1 off at 2s", "is `isolate n1 at 2s`"),
+        ("the clock of n1 jumps back by 1h at 2s", "is `clock n1 offset -1h at 2s`"),
+        ("{ type: crash, node: n1, at: 3s, restart: 5s }", "is `crash n1 at 3s until 5s`"),
+        ("crash leader at 3s; restart leader at 5s", "is `crash leader at 3s until 5s`"),
+        ("kill the leader at 2s and bring it back after 3s", "is `kill leader at 2s for 3s`"),
+        ("drop all messages from n1 to n2 between 1s and 4s", "is `loss 100% from n1 to n2 at 1s until 4s`"),
+        ("freeze leader for 1.5 seconds at t=3s", "is `pause leader at 3s for 1.5"),
+        ("power off all nodes at 3s", "is `crash all at 3s`"),
+        ("n3's clock runs 10% fast from 1s", "is `clock n3 drift 10% at 1s`"),
+        ("{ type: partition, between: [n1, n2], start: 2s, end: 4s }", "is `cut n1 from n2 at 2s until 4s`"),
+        ("crash n2 at 2s for 1s and lose its data", r#""at": "2s", "disk": "empty", "for": "1s""#),
+        ("disk full on n2 at 4s for 2s", "is `disk-full n2 at 4s for 2s`"),
+        ("join 2 nodes at 2s", "are `join n6 at 2s` and `join n7 at 2s`"),
+        ("crash n1 at 3s with 50% chance", "without `50%`, `chance`, the nearest line that works is `crash n1 at 3s`"),
+        ("crash the new leader at 3s", "without `new`, the nearest line that works is `crash leader at 3s`"),
+    ] {
+        let ran = on_faults(&here, &[fault], "validate it.yaml");
+        assert!(ran.err.contains(advice), "{fault}: {}", ran.err);
+    }
+}
+
+#[test]
+fn a_refused_crash_does_not_make_its_recovery_an_error() {
+    let ran = on_faults(&folder("refused-crash"), &["crash n1-n3 at 2s", "recover n1 at 4s"], "validate it.yaml");
+    assert!(ran.err.contains("`faults[0]`") && !ran.err.contains("`faults[1]`"), "{}", ran.err);
 }
 
 #[test]

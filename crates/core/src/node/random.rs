@@ -217,7 +217,7 @@ impl Chance {
     /// # Errors
     /// Returns a message if the text is not a plain decimal number between 0 and 1.
     pub fn from_decimal(text: &str) -> Result<Self, String> {
-        let wrong = || format!("`{text}` is not a probability: expected a number from 0 to 1");
+        let wrong = || format!("`{text}` is not a probability: expected a number from 0 to 1, or `0%` to `100%`");
         let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
         // Twelve decimals are finer than 2^-32, and more digits could overflow.
         let digits: String = fraction.chars().chain("000000000000".chars()).take(12).collect();

@@ -10,6 +10,7 @@
 //! `verbs` has the rule for the subject of each verb, and `words` the rules for nodes and groups.
 
 pub(crate) mod advice;
+mod clues;
 mod links;
 mod sentence;
 mod verbs;
@@ -77,7 +78,7 @@ impl Statement {
     /// Reads a fault. A word that is one of the `names` of the cluster is never a word of the grammar.
     pub fn read(written: &Value, names: &[NodeRole]) -> Result<Statement, Refusal> {
         let Parts { word, mut subject, mut keys } = Parts::of(written)?;
-        let verb = Verb::named(&word).ok_or_else(|| verbs::unknown_verb(&word))?;
+        let verb = Verb::named(&word).ok_or_else(|| verbs::unknown_verb(&word, subject.is_null()))?;
         let is_nested = subject.is_object() && keys.is_empty() && matches!(verb, Verb::Kind(_));
 
         if let Value::Object(inner) = &mut subject {
@@ -251,7 +252,7 @@ impl Parts {
             [] => {
                 let is_common =
                     |key: &&String| ["at", "for", "every", "when", "time", "duration"].contains(&key.as_str());
-                Err(verbs::unknown_verb(keys.keys().find(|key| !is_common(key)).map_or("", String::as_str)))
+                Err(verbs::unknown_verb(keys.keys().find(|key| !is_common(key)).map_or("", String::as_str), false))
             }
             _ if verbs.iter().all(|(_, verb)| matches!(verb, Verb::Link(_))) => Ok(parts("degrade", "", &Value::Null)),
             _ => Err(one_at_a_time(keys, &Vec::from_iter(verbs.iter().map(|(key, _)| key.as_str())))),

@@ -182,7 +182,7 @@ fn advice_on_paths(args: &ChartArgs, problem: &Problem) -> String {
     let unknown = keys.find(|key| !ScenarioFile::KEYS.contains(key) && is_unknown(key));
     unknown.map_or(String::new(), |key| {
         if let Some(path) = nearest(key, &CRASHES) {
-            return format!("; for nodes that crash, vary `{path}`");
+            return format!("; for nodes that crash, vary `{path}`; for the length of a fault, vary `faults[0].for`");
         }
         format!(
             "; `{0} explain {1}` gives the path of a key, and `{0} list scenarios` has ready charts",

@@ -64,7 +64,7 @@ impl Fault {
         if let Some(once) = timing.at
             && once.max >= run_for
         {
-            return Err(("at", format!("{} is not before the faults end, at {run_for}", once.max)));
+            return Err(("at", format!("{} is not before the faults end, at {run_for}: raise `duration`", once.max)));
         }
         if let Some(every) = timing.every {
             let mean = if every.min == Nanos::ZERO { every.min } else { Nanos(every.min.0.midpoint(every.max.0)) };

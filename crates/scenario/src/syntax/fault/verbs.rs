@@ -77,11 +77,14 @@ pub(super) fn usual(word: &str) -> Option<&'static str> {
     own.into_iter().find(|known| *known == word).or(synonym)
 }
 
-pub(super) fn unknown_verb(word: &str) -> Refusal {
+/// `stands_alone` says that no subject follows the word.
+pub(super) fn unknown_verb(word: &str, stands_alone: bool) -> Refusal {
     let plan = crate::plans().into_iter().find(|plan| plan.name == word.replace('_', "-"));
     let hint = match (plan, nearest(word, &all())) {
         (Some(plan), _) => format!(r#"`{0}` is a plan: write "plan": "{0}" instead"#, plan.name),
-        _ if word.parse::<NodeId>().is_ok() => "in `[…]`, a sentence with a comma needs quotes".to_owned(),
+        _ if stands_alone && word.parse::<NodeId>().is_ok() => {
+            "in `[…]`, a sentence with a comma needs quotes".to_owned()
+        }
         (None, Some(verb)) => format!("did you mean `{verb}`?"),
         (None, None) => "`splitbrain list faults` has all verbs".to_owned(),
     };
