@@ -7,7 +7,7 @@ use crate::clients::workload::{Clients, OpenLoad};
 use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::panics::catch_panic;
 use crate::cluster::state::Cluster;
-use crate::erased::{AnyOutcome, Blueprint, Layout};
+use crate::erased::{AnyOutcome, Blueprint, FirstMembers, Layout};
 use crate::faults::declared::{Fault, Kind};
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{Draws, Planned};
@@ -141,15 +141,12 @@ impl<'s> TimedRun<'s> {
         operations.start_workload(setup.workload.keys, nodes.configuration().as_ref());
 
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
-        let has_joins = setup.faults.iter().any(|fault| matches!(fault.kind, Kind::Join(_)));
-        let hides_newcomers = has_joins && blueprint.revision > Revision::Fifth;
-        let newcomers = if hides_newcomers { &blueprint.first_members.outside[..] } else { &[] };
+        let newcomers = newcomers(setup, blueprint.revision, &blueprint.first_members);
         let mut clients = clients_of(setup, family, operations, &harness, newcomers);
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
         clients.guest_ops = blueprint.guest_ops;
-        let faults_compose = blueprint.revision > Revision::Fourth;
-        let transport = transport_of(setup, family, &clients, &harness, faults_compose);
+        let transport = transport_of(setup, family, &clients, &harness, blueprint.revision > Revision::Fourth);
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
         cluster.revision = blueprint.revision;
         TimedRun {
@@ -170,7 +167,7 @@ impl<'s> TimedRun<'s> {
             corrupted: vec![Vec::new(); setup.nodes as usize],
             lossy_disks: vec![false; setup.nodes as usize],
             queued_crashes: Vec::new(),
-            faults_compose,
+            faults_compose: blueprint.revision > Revision::Fourth,
             blocking: Vec::new(),
             gone: vec![false; setup.nodes as usize],
             lasting: Lasting::default(),
@@ -282,6 +279,12 @@ impl<'s> TimedRun<'s> {
             recording.add(self.cluster.now, self.cluster.steps, None, TraceEvent::Client { text: text() });
         }
     }
+}
+
+/// Returns the nodes that clients do not know before they join.
+fn newcomers<'m>(setup: &Setup, revision: Revision, first: &'m FirstMembers) -> &'m [NodeId] {
+    let has_joins = setup.faults.iter().any(|fault| matches!(fault.kind, Kind::Join(_)));
+    if has_joins && revision > Revision::Fifth { &first.outside } else { &[] }
 }
 
 /// Creates the clients, or the connections of an open load.

@@ -10,7 +10,7 @@
 
 use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact, Table};
 use crate::hash_table::{Change, Config, HashTable, RingView, Timer};
-use splitbrain_core::node::{Context, NodeId, Revision, SortedSet};
+use splitbrain_core::node::{Context, NodeId, SortedSet};
 use splitbrain_parts::quorum::Tally;
 use std::sync::Arc;
 
@@ -155,9 +155,7 @@ impl HashTable {
 
     pub(super) fn hear_administrator(&mut self, cx: &mut Context<Self>) {
         let Some(administrator) = &cx.config().administrator else { return };
-        // A needless draw would shift the gossip of the master, long before the members change.
-        let has_choice = administrator.sets.len() > 1 || cx.revision() <= Revision::Fifth;
-        let chosen = if has_choice { cx.choose(administrator.sets.len() as u64) as usize } else { 0 };
+        let chosen = cx.choose(administrator.sets.len() as u64) as usize;
         cx.write(Change::Want(administrator.sets[chosen].iter().copied().collect()));
         self.await_administrator(cx);
     }

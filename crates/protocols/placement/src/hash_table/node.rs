@@ -193,18 +193,11 @@ impl Protocol for HashTable {
     const SOURCE: &'static str =
         "DeCandia et al. 2007 (Dynamo), section 4; Attiya, Bar-Noy & Dolev 1995; van Renesse et al. 1998";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
-        FormerBehaviour {
-            revision: Revision::Fifth,
-            difference: "the administrator draws a set even if it has only one",
-            is_mistake: false,
-        },
-        FormerBehaviour {
-            revision: Revision::Second,
-            difference: "a read counts the write-backs of its earlier attempts",
-            is_mistake: true,
-        },
-    ];
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::Second,
+        difference: "a read counts the write-backs of its earlier attempts",
+        is_mistake: true,
+    }];
     const USES_SALT: bool = true;
     const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("members", "administrator"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
