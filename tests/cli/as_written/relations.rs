@@ -153,7 +153,7 @@ fn a_later_fault_never_changes_the_run_before_it() {
 #[test]
 fn a_later_change_of_members_or_disks_changes_nothing_for_clients_before_it() {
     for_seeds("later-members", 48, |draws, here| {
-        // The hash table is missing: it gossips with a newcomer from the start.
+        // The hash table is missing: its administrator shifts the draws of its gossip.
         let protocol = draws.one_of(&["raft", "multi-paxos", "hash-ring"]);
         let later = draws.one_of(&["join n6", "leave n3", "disk-stall n2"]);
         let earlier = draws.one_of(&["crash n1", "isolate n2", "loss 10%", "pause random", "crash next"]);
@@ -165,7 +165,8 @@ fn a_later_change_of_members_or_disks_changes_nothing_for_clients_before_it() {
             let trace = here.on(&scenario, &line).out;
             let without_step = |line: &str| {
                 let [time, _, what @ ..] = &Vec::from_iter(line.split_whitespace())[..] else { return None };
-                what.first()?.starts_with('c').then(|| format!("{time} {}", what.join(" ")))
+                let is_of_client = what.first()?.strip_prefix('c')?.starts_with(|next: char| next.is_ascii_digit());
+                is_of_client.then(|| format!("{time} {}", what.join(" ")))
             };
             Vec::from_iter(trace.lines().filter(|line| !line.starts_with(' ')).filter_map(without_step))
         };
