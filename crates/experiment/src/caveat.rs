@@ -1,5 +1,6 @@
 //! What a reader must know about the samples behind a chart: missing intervals, and runs without a full result.
 
+use crate::Metric;
 use crate::estimate::{estimate, is_amount, value_of};
 use crate::file::{ChartKind, Statistic};
 use crate::healthy;
@@ -7,7 +8,6 @@ use crate::interval::{RUNS_FOR_A_MEAN, RUNS_FOR_A_MEDIAN};
 use crate::judge::amount;
 use crate::load::{Experiment, Point};
 use crate::measure::Measured;
-use crate::metric::Metric;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::{Sample, Unit};
 use splitbrain_engine::config::WorkloadConfig;

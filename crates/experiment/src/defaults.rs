@@ -1,7 +1,7 @@
 //! The values of the keys that an experiment may leave out.
 
+use crate::Metric;
 use crate::file::{Axis, ChartKind, ExperimentFile, PointAt, Series};
-use crate::metric::Metric;
 use crate::values::{ValueKind, positions};
 use crate::wording::{name_of_path, setting};
 use serde_json::{Map, Value};

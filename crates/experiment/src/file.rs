@@ -1,9 +1,10 @@
 //! The types of experiment files. They are strict: unknown keys, duplicate keys and wrong types are errors.
 
+use crate::Metric;
 use crate::defaults;
 use crate::law::{Expectation, Law};
-use crate::metric::Metric;
-use crate::short::{read_metric, read_values};
+use crate::read_metric;
+use crate::short::read_values;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

@@ -3,12 +3,12 @@
 mod cliff;
 mod curve;
 
+use crate::Metric;
 use crate::estimate::{Estimate, value_of};
 use crate::file::{ExperimentFile, LawLine};
 use crate::law::{ChartPoint, Expectation};
 use crate::load::{Experiment, Point};
 use crate::measure::Measured;
-use crate::metric::Metric;
 use splitbrain_core::spec::measure::{Sample, Unit};
 
 pub use cliff::may_be;

@@ -1,9 +1,9 @@
 //! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
 
+use crate::Metric;
 use crate::check::{all_laws, check};
 use crate::chosen::{CRASHED, DOWN, for_point, for_seed};
 use crate::file::{Axis, ChartKind, ExperimentFile, Plot, Series};
-use crate::metric::Metric;
 use crate::short::text_of_value;
 use crate::target::Target;
 use crate::vary::{Place, chance, check_crashes, nodes_in, places};

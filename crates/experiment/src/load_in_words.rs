@@ -1,7 +1,7 @@
 //! Describes the load of a chart for its caption.
 
+use crate::Metric;
 use crate::load::Experiment;
-use crate::metric::Metric;
 use crate::wording::listed;
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::config::WorkloadConfig;

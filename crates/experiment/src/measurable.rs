@@ -1,9 +1,9 @@
 //! Checks whether a metric can measure anything at the points of its experiment. A metric that measures nothing, or the
 //! same in every run, is rejected before the first run.
 
+use crate::Metric;
 use crate::file::ExperimentFile;
 use crate::load::Point;
-use crate::metric::Metric;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::names::unknown;

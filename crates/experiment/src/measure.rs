@@ -1,10 +1,10 @@
 //! Runs experiments point by point, with the seeds of each point in parallel.
 
+use crate::Metric;
 use crate::chosen::for_seed;
 use crate::estimate::{Estimate, estimate, is_lower_bound};
 use crate::file::ExperimentFile;
 use crate::load::{Experiment, Point};
-use crate::metric::Metric;
 use crate::pooled;
 use crate::resume::Checkpoint;
 use crate::unmeasured::{Unmeasured, check};

@@ -4,9 +4,9 @@
 //! 2013, How NOT to Measure Latency). An open load therefore replaces them. All changes go into the scenario of each
 //! point, so `run` of that scenario gives its sample.
 
+use crate::Metric;
 use crate::file::ExperimentFile;
 use crate::load::{Experiment, Point};
-use crate::metric::Metric;
 use crate::short::text_of_value;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::Nanos;

@@ -9,10 +9,10 @@ mod stress;
 pub use limits::{Limits, SERVING_MIN};
 pub use stress::Stress;
 
+use crate::Metric;
 use crate::estimate::{Estimate, estimate, is_lower_bound, value_of};
 use crate::file::Statistic;
 use crate::load::too_large;
-use crate::metric::Metric;
 use crate::pooled;
 use crate::unmeasured::Unmeasured;
 use crate::workers::workers;

@@ -1,10 +1,10 @@
 //! A question that options ask about scenarios. It becomes the same typed experiment that a file gives.
 
+use crate::Metric;
 use crate::chosen::{CRASHED, DOWN};
 use crate::defaults;
 use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series};
 use crate::law::{Expectation, Law};
-use crate::metric::Metric;
 use crate::wording::setting;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::Nanos;

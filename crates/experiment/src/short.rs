@@ -1,40 +1,8 @@
-//! The short forms that options and experiment files share: lists of values, names of metrics, and paths.
+//! The short forms that options and experiment files share: lists of values, and paths.
 
-use crate::metric::Metric;
 use serde::de::{Deserialize, Deserializer, Error as _};
-use serde_json::{Value, json};
+use serde_json::Value;
 use splitbrain_scenario::value_of_text;
-
-/// Reads a metric, which may have a short name such as `latency-p99`.
-///
-/// # Errors
-/// Returns an error if the value is not a metric.
-pub fn read_metric<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Metric, D::Error> {
-    let written = Value::deserialize(deserializer)?;
-    let name = written.as_str().unwrap_or_default();
-
-    let long = if let Some(digits) = name.strip_prefix("latency-p") {
-        let wrong = |_| D::Error::custom(format!("found `{name}`, expected a whole percentile from 1 to 100"));
-        json!({ "latency": { "percentile": digits.parse::<u64>().map_err(wrong)? } })
-    } else if name == "latency" {
-        json!({ "latency": { "percentile": 50 } })
-    } else if ["failover", "failover-time", "failover_time"].contains(&name) {
-        json!("leaderless")
-    } else {
-        written
-    };
-    Metric::read(long).map_err(D::Error::custom)
-}
-
-impl std::str::FromStr for Metric {
-    type Err = String;
-
-    /// Reads a `--measure`: a name, or an object in JSON.
-    fn from_str(text: &str) -> Result<Self, String> {
-        let written = serde_json::from_str(text).ok().filter(Value::is_object).unwrap_or_else(|| json!(text));
-        read_metric(written).map_err(|error| error.to_string())
-    }
-}
 
 /// Reads the values of an axis: a list, or a text as for `--vary`.
 pub(crate) fn read_values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Value>, D::Error> {

@@ -1,8 +1,8 @@
 //! Chooses how the runs of a point are combined, if the experiment does not say.
 
+use crate::Metric;
 use crate::file::{ChartKind, ExperimentFile, Statistic};
 use crate::law::Expectation;
-use crate::metric::Metric;
 use splitbrain_core::spec::measure::Unit;
 
 impl ExperimentFile {

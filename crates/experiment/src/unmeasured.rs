@@ -1,7 +1,7 @@
 //! The reasons why an experiment can end without a result.
 
+use crate::Metric;
 use crate::load::{Experiment, Point};
-use crate::metric::Metric;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Finished, VerdictKind, forbidden_fact};
 

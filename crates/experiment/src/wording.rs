@@ -1,8 +1,8 @@
 //! English names for paths, series and charts, for experiments that give none.
 
+use crate::Metric;
 use crate::file::{ChartKind, Series};
 use crate::load::Experiment;
-use crate::metric::Metric;
 use crate::short::text_of_value;
 use crate::values::{per_cent, range_in_millis};
 use serde_json::Value;

@@ -11,6 +11,7 @@ mod history;
 mod interned;
 mod liveness;
 mod load;
+pub mod metric;
 mod migration;
 mod mixed;
 mod names;

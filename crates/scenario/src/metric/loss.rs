@@ -1,15 +1,15 @@
 //! The samples of `data-loss` and `any-loss`.
 
 use super::Metric;
+use crate::Expect;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_scenario::Expect;
 
 impl Metric {
-    /// Returns whether the metric needs a run with [`RunOptions::counts_losses`](splitbrain_scenario::RunOptions). Such
+    /// Returns whether the metric needs a run with [`RunOptions::counts_losses`](crate::RunOptions). Such
     /// a run continues after a violation, so it has a sample in any case.
-    pub(crate) fn counts_losses(&self) -> bool {
+    pub fn counts_losses(&self) -> bool {
         matches!(self, Metric::DataLoss {} | Metric::AnyLoss {})
     }
 

@@ -5,7 +5,8 @@ mod by_name;
 mod loss;
 mod sample;
 
-pub use by_name::{FamilyMetric, MetricInfo, general_metrics};
+use crate::{Finished, ScenarioFile};
+pub use by_name::{FamilyMetric, MetricInfo, general_metrics, read_metric};
 use sample::{counted, done_before, facts, longest_outage, recovery, share, time, violates};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,6 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::{Sample, Unit};
 use splitbrain_engine::observe::requests::{Measurement, Outcome, Requests, Share};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::{Finished, ScenarioFile};
 
 /// The value to measure in each run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -80,7 +80,7 @@ pub enum Metric {
     /// The longest outage: a time between two successes, from when a request first waits in it.
     Unavailable {
         /// The time from which the measurement counts.
-        #[serde(default, skip_serializing_if = "crate::file::is_zero")]
+        #[serde(default, skip_serializing_if = "is_zero")]
         #[schemars(!skip_serializing_if)]
         from: Nanos,
     },
@@ -130,6 +130,10 @@ pub enum Metric {
     OfFamily(FamilyMetric),
 }
 
+fn is_zero(time: &Nanos) -> bool {
+    *time == Nanos::ZERO
+}
+
 fn usual_window() -> Nanos {
     Nanos::from_millis(100)
 }
@@ -141,7 +145,7 @@ impl Metric {
     }
 
     /// Does the same for some of the requests of the run.
-    pub(crate) fn sample_of(&self, run: &Finished, table: &Requests, scenario: &ScenarioFile, from: Nanos) -> Sample {
+    pub fn sample_of(&self, run: &Finished, table: &Requests, scenario: &ScenarioFile, from: Nanos) -> Sample {
         if self.counts_losses() {
             return self.sample_of_losses(&run.summary, &scenario.expect);
         }
@@ -211,9 +215,13 @@ impl Metric {
     }
 
     /// Returns whether a run is complete enough. After a violation, only its clients and its losses can be trusted.
-    pub(crate) fn can_measure(&self, run: &Finished, scenario: &ScenarioFile) -> bool {
+    pub fn can_measure(&self, run: &Finished, scenario: &ScenarioFile) -> bool {
         let has_all_requests = self.is_about_clients() && run.summary.time >= scenario.run.length;
-        run.shows_no_violation() || self.counts_violations() || self.counts_losses() || has_all_requests
+        run.shows_no_violation()
+            || run.is_only_late()
+            || self.counts_violations()
+            || self.counts_losses()
+            || has_all_requests
     }
 
     /// Returns the unit of the metric.
@@ -325,23 +333,24 @@ impl Metric {
     }
 
     /// Returns whether the metric leaves out the warm-up.
-    pub(crate) fn has_window(&self) -> bool {
+    pub fn has_window(&self) -> bool {
         self.is_about_waiting() || matches!(self, Metric::Throughput {} | Metric::Windows { .. })
     }
 
     /// Returns whether clients that wait would distort the metric, so that it gets an open load.
-    pub(crate) fn is_about_waiting(&self) -> bool {
+    pub fn is_about_waiting(&self) -> bool {
         self.has_deadline()
             || matches!(self, Metric::Latency { .. } | Metric::MeanLatency { .. })
             || matches!(self, Metric::Unavailable { .. } | Metric::AbortRate {})
     }
 
-    pub(crate) fn has_deadline(&self) -> bool {
+    /// Returns whether the metric counts the requests that meet a deadline.
+    pub fn has_deadline(&self) -> bool {
         matches!(self, Metric::Availability { .. })
     }
 
     /// Returns whether a single run with a high value matters, however rare it is.
-    pub(crate) fn is_about_harm(&self) -> bool {
+    pub fn is_about_harm(&self) -> bool {
         matches!(self, Metric::DataLoss {} | Metric::InDoubt {})
             || matches!(self, Metric::OfFamily(family) if family.name() == "lost-appends")
     }
@@ -352,7 +361,7 @@ impl Metric {
     }
 
     /// Returns the time from which the metric counts by its own arguments.
-    pub(crate) fn own_start(&self) -> Nanos {
+    pub fn own_start(&self) -> Nanos {
         match *self {
             Metric::Availability { from, .. } | Metric::MeanLatency { from } | Metric::Unavailable { from } => from,
             Metric::SuccessRate { from, .. } | Metric::AllDone { from, .. } | Metric::Tolerated { from, .. } => from,
@@ -361,7 +370,7 @@ impl Metric {
     }
 
     /// Returns the time that a run must outlast for this metric, if its arguments name one.
-    pub(crate) fn time_needed(&self) -> Option<Nanos> {
+    pub fn time_needed(&self) -> Option<Nanos> {
         match self {
             Metric::SuccessRate { from, grace }
             | Metric::AllDone { from, grace }
@@ -375,12 +384,13 @@ impl Metric {
         }
     }
 
-    pub(crate) fn is_about_leaders(&self) -> bool {
+    /// Returns whether the metric needs a protocol that elects a leader.
+    pub fn is_about_leaders(&self) -> bool {
         matches!(self, Metric::Leaderless { .. } | Metric::TermBumps {} | Metric::LeaderChanges {})
     }
 
     /// Says what a run must have for a sample.
-    pub(crate) fn needs(&self) -> &'static str {
+    pub fn needs(&self) -> &'static str {
         match self {
             Metric::OfFamily(family) => family.info().about,
             _ if self.is_about_leaders() => "It needs a protocol with one elected leader, such as raft",

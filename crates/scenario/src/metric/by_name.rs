@@ -4,7 +4,7 @@ use super::Metric;
 use schemars::JsonSchema;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Nanos, SortedSet, schema_of};
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
 use splitbrain_core::spec::names::unknown;
@@ -61,7 +61,7 @@ impl FamilyMetric {
     ///
     /// # Errors
     /// Returns an error if the family has no such metric, or if the metric has no argument of a given name.
-    pub(crate) fn resolve(&mut self, offered: &[MeasureInfo]) -> Result<(), String> {
+    pub fn resolve(&mut self, offered: &[MeasureInfo]) -> Result<(), String> {
         let Some(info) = offered.iter().find(|info| info.name == self.name()) else {
             let own: SortedSet<&str> = offered.iter().map(|info| info.name).collect();
             let general = general_metrics();
@@ -80,7 +80,7 @@ impl FamilyMetric {
     ///
     /// # Panics
     /// Panics if the experiment has not been loaded.
-    pub(crate) fn info(&self) -> MeasureInfo {
+    pub fn info(&self) -> MeasureInfo {
         self.info.expect("a measure is looked up as its experiment is loaded")
     }
 }
@@ -116,6 +116,37 @@ impl Metric {
     pub fn name(&self) -> String {
         let written = serde_json::to_value(self).unwrap_or_default();
         written.as_object().and_then(|keys| keys.keys().next().cloned()).unwrap_or_default()
+    }
+}
+
+/// Reads a metric, which may have a short name such as `latency-p99`.
+///
+/// # Errors
+/// Returns an error if the value is not a metric.
+pub fn read_metric<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Metric, D::Error> {
+    let written = Value::deserialize(deserializer)?;
+    let name = written.as_str().unwrap_or_default();
+
+    let long = if let Some(digits) = name.strip_prefix("latency-p") {
+        let wrong = |_| D::Error::custom(format!("found `{name}`, expected a whole percentile from 1 to 100"));
+        json!({ "latency": { "percentile": digits.parse::<u64>().map_err(wrong)? } })
+    } else if name == "latency" {
+        json!({ "latency": { "percentile": 50 } })
+    } else if ["failover", "failover-time", "failover_time"].contains(&name) {
+        json!("leaderless")
+    } else {
+        written
+    };
+    Metric::read(long).map_err(D::Error::custom)
+}
+
+impl std::str::FromStr for Metric {
+    type Err = String;
+
+    /// Reads a `--measure`: a name, or an object in JSON.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let written = serde_json::from_str(text).ok().filter(Value::is_object).unwrap_or_else(|| json!(text));
+        read_metric(written).map_err(|error| error.to_string())
     }
 }
 
