@@ -1,30 +1,23 @@
 //! One end of a TCP connection (RFC 9293), with the timeouts of Linux.
 //!
-//! It has flow control, but no congestion control, and no fast retransmission: a lost segment waits for the timeout.
+//! It has the handshake, the bytes and flow control. The crate `tcp` decides which bytes leave when.
 
 use super::packet::{Content, Data, Packet, Segment, Tokens};
 use super::socket::{Error, Settings, TcpState};
 use splitbrain_core::node::Nanos;
+use splitbrain_tcp::{
+    Arrival, Block, DATA_TIMEOUT, HANDSHAKE_TIMEOUT, MSS, Receiver, Sender, backed_off, syn_ack_timeout, syn_timeout,
+};
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
 /// The size of the buffer for each direction.
-pub const BUFFER: usize = 256 << 10;
-/// The maximum number of bytes in a segment on Ethernet.
-const MSS: usize = 1448;
+pub const BUFFER: usize = splitbrain_tcp::BUFFER as usize;
 /// The later segments of a burst travel together, as with generic receive offload.
-const OFFLOAD_MAX: usize = 6 * MSS;
+const OFFLOAD_MAX: u64 = 6 * MSS;
 
 const ACK_DELAY: Nanos = Nanos::from_millis(40);
-const RTO_MIN: Nanos = Nanos::from_millis(200);
-const RTO_INITIAL: Nanos = Nanos::from_secs(1);
-const RTO_MAX: Nanos = Nanos::from_secs(120);
-/// `tcp_syn_linear_timeouts`.
-const SYN_LINEAR_TIMEOUTS: u32 = 4;
-
-/// The times after which Linux gives up a handshake, unacknowledged data, and the peer of a closed socket.
-const HANDSHAKE_TIMEOUT: Nanos = Nanos::from_secs(127);
-const DATA_TIMEOUT: Nanos = Nanos::from_secs(924);
+/// The time after which Linux gives up the peer of a closed socket.
 const ORPHAN_TIMEOUT: Nanos = Nanos::from_secs(60);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,10 +37,11 @@ pub struct Connection {
     pub tokens: Tokens,
     pub phase: Phase,
 
-    /// The bytes from the offset `snd_una` on. Those before `snd_nxt` are on their way.
+    /// The bytes that the peer has not acknowledged. They begin at the offset `acknowledged`.
     pub send_buffer: VecDeque<u8>,
-    snd_una: u64,
-    snd_nxt: u64,
+    acknowledged: u64,
+    /// For it, the end of the stream is one more byte.
+    sender: Sender,
     /// The offset up to which the peer has room.
     snd_window_end: u64,
     /// Whether the program has ended its stream, and whether the peer knows that.
@@ -63,21 +57,23 @@ pub struct Connection {
     out_of_order: BTreeMap<u64, Vec<u8>>,
     peer_fin: Option<u64>,
     pub ignores_input: bool,
-    /// The acknowledgement and the limit in the last segment.
-    last_ack_sent: u64,
+    receiver: Receiver,
+    /// The limit in the last segment.
     last_window_end: u64,
+    /// Whether the program answers what it reads, so that an acknowledgement can wait for that (`pingpong` in Linux).
+    is_interactive: bool,
+    data_heard_at: Option<Nanos>,
 
     /// When a segment must leave even if there is no data.
     reply_due: Option<Nanos>,
-    retransmission_due: Option<Nanos>,
+    /// When the handshake is repeated, or a peer without room is asked again.
+    retry_due: Option<Nanos>,
     must_probe: bool,
-    /// The number of timeouts since the last progress, and the time of that progress.
-    timeouts: u32,
+    /// The number of such retries since the last progress, and the time of that progress.
+    retries: u32,
     waiting_since: Nanos,
-    srtt: Nanos,
-    /// The time of the last segment from the peer, and its stamp.
+    /// The time of the last segment from the peer.
     heard_at: Nanos,
-    ts_recent: Nanos,
     /// The number of keepalive probes since, and the time of the last one.
     keepalives: u64,
     last_keepalive: Nanos,
@@ -91,8 +87,8 @@ impl Connection {
             tokens,
             phase,
             send_buffer: VecDeque::new(),
-            snd_una: 0,
-            snd_nxt: 0,
+            acknowledged: 0,
+            sender: Sender::default(),
             snd_window_end: BUFFER as u64,
             is_fin_queued: false,
             is_fin_acknowledged: false,
@@ -102,16 +98,16 @@ impl Connection {
             out_of_order: BTreeMap::new(),
             peer_fin: None,
             ignores_input: false,
-            last_ack_sent: 0,
+            receiver: Receiver::default(),
             last_window_end: BUFFER as u64,
+            is_interactive: false,
+            data_heard_at: None,
             reply_due: Some(now),
-            retransmission_due: None,
+            retry_due: None,
             must_probe: false,
-            timeouts: 0,
+            retries: 0,
             waiting_since: now,
-            srtt: Nanos::ZERO,
             heard_at: now,
-            ts_recent: Nanos::ZERO,
             keepalives: 0,
             last_keepalive: now,
         }
@@ -140,7 +136,7 @@ impl Connection {
 
     /// Returns whether its SYN has had no answer for as long as ARP asks for a neighbour: three times in 3 s.
     pub fn has_outlasted_arp(&self) -> bool {
-        self.phase == Phase::SynSent && self.timeouts >= 3
+        self.phase == Phase::SynSent && self.retries >= 3
     }
 
     pub fn is_local(&self) -> bool {
@@ -193,7 +189,7 @@ impl Connection {
 
     /// Returns the offset after the last byte that the program has written.
     fn end(&self) -> u64 {
-        self.snd_una + self.send_buffer.len() as u64
+        self.acknowledged + self.send_buffer.len() as u64
     }
 
     fn awaits_answer(&self) -> bool {
@@ -210,14 +206,14 @@ impl Connection {
             (Segment::Reset, _) => return Err(Error::Reset),
             (Segment::SynAck, Phase::SynSent) => {
                 (self.tokens.receiver, self.phase, self.reply_due) = (tokens.sender, Phase::Established, Some(now));
-                self.note_progress(now);
+                self.end_handshake(now);
             }
             // The peer has not received the answer to the first copy.
             (Segment::Syn | Segment::SynAck, _) => self.reply_due = Some(now),
             (Segment::Data(data), phase) => {
                 if phase == Phase::SynReceived {
                     self.phase = Phase::Established;
-                    self.note_progress(now);
+                    self.end_handshake(now);
                 }
                 self.on_acknowledgement(&data, now);
                 self.on_data(data, now);
@@ -226,31 +222,37 @@ impl Connection {
         Ok(())
     }
 
-    fn note_progress(&mut self, now: Nanos) {
-        (self.timeouts, self.waiting_since, self.retransmission_due) = (0, now, None);
+    fn end_handshake(&mut self, now: Nanos) {
+        // Karn's algorithm: the answer to one of several copies measures nothing.
+        if self.retries == 0 {
+            self.sender.measure(now - self.waiting_since);
+        }
+        self.note_progress(now);
     }
 
-    fn on_acknowledgement(&mut self, data: &Data, now: Nanos) {
+    fn note_progress(&mut self, now: Nanos) {
+        (self.retries, self.waiting_since, self.retry_due) = (0, now, None);
+    }
+
+    fn is_window_closed(&self) -> bool {
+        self.snd_window_end == self.acknowledged
+    }
+
+    fn on_acknowledgement(&mut self, Data { ack, limit, .. }: &Data, now: Nanos) {
         // A window that opens ends the backoff of its probes.
-        if self.snd_window_end == self.snd_una && data.limit > self.snd_una {
+        if self.is_window_closed() && *limit > self.acknowledged {
             self.note_progress(now);
         }
-        self.snd_window_end = self.snd_window_end.max(data.limit);
-        if data.acknowledged <= self.snd_una || self.is_fin_acknowledged {
-            return;
+        self.snd_window_end = self.snd_window_end.max(*limit);
+
+        if ack.cumulative > self.sender.snd_una() {
+            self.is_fin_acknowledged = ack.cumulative > self.end();
+            let count = ack.cumulative.min(self.end()) - self.acknowledged;
+            self.send_buffer.drain(..count as usize);
+            self.acknowledged += count;
+            self.note_progress(now);
         }
-
-        assert!(data.acknowledged <= self.end() + 1, "the peer acknowledges only what was sent, and the FIN");
-        self.is_fin_acknowledged = data.acknowledged > self.end();
-        let count = (data.acknowledged.min(self.end()) - self.snd_una) as usize;
-        self.send_buffer.drain(..count);
-        self.snd_una += count as u64;
-        self.snd_nxt = self.snd_nxt.max(data.acknowledged);
-
-        // RFC 6298, section 2, with the timestamp of RFC 7323 as the sample.
-        let sample = now.saturating_sub(data.echo);
-        self.srtt = if self.srtt == Nanos::ZERO { sample } else { Nanos((self.srtt.0 * 7 + sample.0) / 8) };
-        self.note_progress(now);
+        self.sender.on_ack(ack, now);
     }
 
     fn on_data(&mut self, data: Data, now: Nanos) {
@@ -261,8 +263,9 @@ impl Connection {
             return;
         }
         let end = data.offset + data.bytes.len() as u64;
-        let is_copy = end <= self.rcv_nxt;
-        self.ts_recent = self.ts_recent.max(data.stamp);
+        let arrival =
+            self.receiver.on_segment(Block { start: data.offset, end: end + u64::from(data.is_fin) }, data.stamp);
+        self.data_heard_at = Some(now);
         self.peer_fin = self.peer_fin.or(data.is_fin.then_some(end));
 
         // A retransmission can have other boundaries than the first copy.
@@ -279,8 +282,10 @@ impl Connection {
         assert!(self.receive_buffer.len() <= BUFFER, "the peer stays within the window");
 
         // An acknowledgement waits a moment, because data in the other direction can carry it.
-        let is_much = self.rcv_nxt.saturating_sub(self.last_ack_sent) >= 2 * MSS as u64;
-        let due = if is_copy || is_much || data.is_fin || self.is_local() { now } else { now + ACK_DELAY };
+        let is_much = self.receiver.unacknowledged() >= 2 * MSS;
+        let may_wait =
+            self.is_interactive && arrival == Arrival::InOrder && !is_much && !data.is_fin && !self.is_local();
+        let due = if may_wait { now + ACK_DELAY } else { now };
         self.reply_due = Some(self.reply_due.map_or(due, |earlier| earlier.min(due)));
     }
 
@@ -293,21 +298,21 @@ impl Connection {
 
     /// Returns when the connection fails unless the peer answers.
     fn failure_due(&self, settings: &Settings, is_orphan: bool) -> Option<Nanos> {
-        if self.retransmission_due.is_none() {
+        if self.retry_due.or(self.sender.deadline()).is_none() {
             return is_orphan.then(|| self.heard_at.max(self.waiting_since) + ORPHAN_TIMEOUT);
         }
         let usual = if self.phase == Phase::Established { DATA_TIMEOUT } else { HANDSHAKE_TIMEOUT };
 
         // A peer that answers but has no room is not dead. Only `TCP_USER_TIMEOUT` gives it up (tcp(7)).
-        let is_window_closed = self.snd_window_end == self.snd_una;
-        let since = if is_window_closed { self.heard_at.max(self.waiting_since) } else { self.waiting_since };
+        let since = if self.is_window_closed() { self.heard_at.max(self.waiting_since) } else { self.waiting_since };
         Some(settings.user_timeout.map_or(since + usual, |timeout| self.waiting_since + timeout))
     }
 
     pub fn deadline(&self, settings: &Settings, is_orphan: bool) -> Option<Nanos> {
         let times = [
             self.reply_due,
-            self.retransmission_due,
+            self.retry_due,
+            self.sender.deadline(),
             self.keepalive_due(settings),
             self.failure_due(settings, is_orphan),
         ];
@@ -321,9 +326,13 @@ impl Connection {
             return Err(Error::TimedOut);
         }
 
-        if has_come(self.retransmission_due) {
-            self.timeouts += 1;
-            (self.snd_nxt, self.retransmission_due) = (self.snd_una, None);
+        self.sender.on_timer(now);
+
+        // The program has not answered in time, so the next acknowledgements need not wait for it.
+        self.is_interactive &= !has_come(self.reply_due);
+
+        if has_come(self.retry_due) {
+            (self.retries, self.retry_due) = (self.retries + 1, None);
             // The news that the peer has room again may have been lost too.
             (self.must_probe, self.reply_due) = (true, Some(now));
         }
@@ -343,46 +352,65 @@ impl Connection {
         if self.phase == Phase::Closed {
             return;
         }
-        let mut most = MSS;
-        while self.phase == Phase::Established && self.can_send() {
-            let start = (self.snd_nxt - self.snd_una) as usize;
-            let count = (self.end().min(self.snd_window_end) - self.snd_nxt).min(most as u64) as usize;
-            most = OFFLOAD_MAX;
-            let bytes = self.send_buffer.range(start..start + count).copied().collect();
-            let is_fin = self.is_fin_queued && self.snd_nxt + count as u64 == self.end();
-            packets.push(self.data(bytes, is_fin, now));
-            self.snd_nxt += count as u64 + u64::from(is_fin);
+        let was_waiting = self.retry_due.or(self.sender.deadline()).is_some();
+        if self.phase == Phase::Established {
+            self.transmit_data(now, packets);
         }
 
         if self.reply_due.take_if(|due| *due <= now).is_some() {
             packets.push(match self.phase {
                 Phase::SynSent => self.packet(Segment::Syn),
                 Phase::SynReceived => self.packet(Segment::SynAck),
-                Phase::Established | Phase::Closed => self.data(Vec::new(), false, now),
+                Phase::Established | Phase::Closed => {
+                    let end = self.sender.snd_nxt();
+                    self.data(Block { start: end, end }, now)
+                }
             });
         }
 
-        if self.retransmission_due.is_none() && self.awaits_answer() {
-            let first = if self.phase == Phase::Established { RTO_MIN + self.srtt * 2 } else { RTO_INITIAL };
-            let doublings =
-                self.timeouts.saturating_sub(if self.phase == Phase::SynSent { SYN_LINEAR_TIMEOUTS } else { 0 });
-            self.retransmission_due = Some(now + (first * (1 << doublings.min(10))).min(RTO_MAX));
-            self.waiting_since = if self.timeouts == 0 { now } else { self.waiting_since };
+        if self.sender.deadline().is_some() {
+            self.retry_due = None;
+        } else if self.retry_due.is_none() && self.awaits_answer() {
+            let timeout = match self.phase {
+                Phase::SynSent => syn_timeout(self.retries),
+                Phase::SynReceived => syn_ack_timeout(self.retries),
+                Phase::Established | Phase::Closed => backed_off(self.sender.rto(), self.retries),
+            };
+            self.retry_due = Some(now + timeout);
+        }
+        if !was_waiting && self.retries == 0 && self.awaits_answer() {
+            self.waiting_since = now;
         }
     }
 
-    fn can_send(&self) -> bool {
-        self.snd_nxt < self.end().min(self.snd_window_end) || (self.is_fin_queued && self.snd_nxt == self.end())
+    fn transmit_data(&mut self, now: Nanos, packets: &mut Vec<Packet>) {
+        let has_room_for_all = self.end() <= self.snd_window_end;
+        let end = if has_room_for_all { self.end() + u64::from(self.is_fin_queued) } else { self.snd_window_end };
+
+        let mut burst: Vec<Block> = Vec::new();
+        while let Some(next) = self.sender.next_segment(end, now) {
+            match &mut burst[..] {
+                [_, .., last] if last.end == next.start && last.len() + next.len() <= OFFLOAD_MAX => {
+                    last.end = next.end
+                }
+                _ => burst.push(next),
+            }
+        }
+
+        self.is_interactive |= !burst.is_empty() && self.data_heard_at.is_some_and(|heard| now < heard + ACK_DELAY);
+        packets.extend(burst.into_iter().map(|part| self.data(part, now)));
     }
 
-    fn data(&mut self, bytes: Vec<u8>, is_fin: bool, now: Nanos) -> Packet {
-        (self.last_ack_sent, self.last_window_end) =
-            (self.rcv_nxt + u64::from(self.has_whole_stream()), self.rcv_window_end());
-        self.reply_due = None;
-        let (acknowledged, limit) = (self.last_ack_sent, self.last_window_end);
-        let (offset, is_probe) = (self.snd_nxt, std::mem::take(&mut self.must_probe));
-        let data = Data { offset, bytes, is_fin, is_probe, acknowledged, limit, stamp: now, echo: self.ts_recent };
-        self.packet(Segment::Data(data))
+    /// Returns the packet for a part of the stream, which may be empty.
+    fn data(&mut self, part: Block, now: Nanos) -> Packet {
+        let in_buffer = |offset: u64| (offset.min(self.end()) - self.acknowledged) as usize;
+        let bytes = self.send_buffer.range(in_buffer(part.start)..in_buffer(part.end)).copied().collect();
+        let is_fin = !part.is_empty() && part.end > self.end();
+
+        (self.last_window_end, self.reply_due) = (self.rcv_window_end(), None);
+        let (ack, limit) = (self.receiver.acknowledge(), self.last_window_end);
+        let is_probe = std::mem::take(&mut self.must_probe);
+        self.packet(Segment::Data(Data { offset: part.start, bytes, is_fin, is_probe, ack, limit, stamp: now }))
     }
 
     pub fn packet(&self, segment: Segment) -> Packet {

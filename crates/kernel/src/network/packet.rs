@@ -1,6 +1,7 @@
 //! What travels between hosts.
 
 use splitbrain_core::node::Nanos;
+use splitbrain_tcp::Ack;
 use std::fmt;
 use std::net::SocketAddr;
 
@@ -76,12 +77,11 @@ pub(super) struct Data {
     pub is_fin: bool,
     /// Whether the receiver must answer at once.
     pub is_probe: bool,
-    /// The sender has everything before this offset, and room up to the other one.
-    pub acknowledged: u64,
+    /// What the sender has received, and the offset up to which it has room.
+    pub ack: Ack,
     pub limit: u64,
-    /// The sender's time, and the last one that it has received (RFC 7323).
+    /// The sender's time (RFC 7323).
     pub stamp: Nanos,
-    pub echo: Nanos,
 }
 
 /// The number of bytes that a trace shows.
@@ -107,7 +107,7 @@ impl fmt::Debug for Packet {
             }
             Content::Segment(_, Segment::Data(data)) if data.is_fin => ("Fin", String::new()),
             Content::Segment(_, Segment::Data(data)) if data.is_probe => ("Probe", String::new()),
-            Content::Segment(_, Segment::Data(data)) => ("Ack", format!(", up to {}", data.acknowledged)),
+            Content::Segment(_, Segment::Data(data)) => ("Ack", format!(", up to {}", data.ack.cumulative)),
         };
         write!(f, "{kind} {{ port {} to {}{rest} }}", self.from.port(), self.to.port())
     }

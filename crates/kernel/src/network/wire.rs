@@ -57,10 +57,10 @@ impl Packet {
             Segment::Data(data) => TcpRepr {
                 control: if data.is_fin { TcpControl::Fin } else { TcpControl::None },
                 seq_number: number(tokens.sender, 1 + data.offset),
-                ack_number: Some(number(tokens.receiver, 1 + data.acknowledged)),
+                ack_number: Some(number(tokens.receiver, 1 + data.ack.cumulative)),
                 window_len: data
                     .limit
-                    .saturating_sub(data.acknowledged)
+                    .saturating_sub(data.ack.cumulative)
                     .div_ceil(1 << WINDOW_SCALE)
                     .try_into()
                     .unwrap_or(u16::MAX),
