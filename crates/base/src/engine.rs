@@ -9,8 +9,8 @@ pub use splitbrain_engine::{clients, cluster, network, overrides, units};
 /// Properties of the network, the disks and the clients in the absence of faults.
 pub mod config {
     pub use crate::v1::clients::WorkloadConfig;
-    pub use crate::v1::network::NetworkConfig;
-    pub use splitbrain_engine::config::{Arrivals, DiskConfig, LinkChange, Order, Override, Replay, Straggle};
+    pub use crate::v1::network::{NetworkConfig, Override};
+    pub use splitbrain_engine::config::{Arrivals, DiskConfig, LinkChange, Order, Replay, Straggle};
 }
 
 /// Faults: declarations in a scenario, their plan for a run, and the active ones.

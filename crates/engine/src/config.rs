@@ -1,7 +1,11 @@
 //! Properties of the network, the disks and the clients in the absence of faults. Scenario files, the library and the
 //! command-line options use the same types.
 
-use crate::network::latency::Latency;
+mod link_change;
+
+pub use link_change::{LinkChange, LinkSettings};
+
+use crate::network::latency::Delay;
 use crate::per_second::PerSecond;
 use crate::units::{Rate, Size};
 use schemars::JsonSchema;
@@ -17,6 +21,24 @@ pub enum Order {
     Reordering,
     /// Messages arrive in the order in which they were sent, as on a TCP connection.
     Fifo,
+}
+
+/// What the links carry.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Transport {
+    /// Each message arrives or is lost on its own, as with UDP and in most papers.
+    #[default]
+    Messages,
+    /// The messages of a link form a stream. A lost packet delays all later messages, and only a broken connection
+    /// loses any.
+    Tcp,
+}
+
+impl Transport {
+    fn is_default(&self) -> bool {
+        *self == Transport::Messages
+    }
 }
 
 /// A much longer delay for some messages.
@@ -44,8 +66,22 @@ pub struct Replay {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct NetworkConfig {
+    /// What the links carry, and so what they lose: whole `messages`, or the packets of `tcp`. Default: `messages`.
+    #[serde(skip_serializing_if = "Transport::is_default")]
+    pub transport: Transport,
+    /// With `tcp`, the time without an acknowledgement after which a sender gives up its connection and the messages in
+    /// it. Default: that of Linux, about 15 minutes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user_timeout: Option<Nanos>,
+    /// Whether a node forwards a request to the leader and passes the reply on, where it would redirect the client.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub forward: bool,
+    /// The time that a node takes for each message or request that it receives. It handles one at a time, so this
+    /// limits its throughput. Default: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub processing: Option<Span>,
     /// The one-way delay of a message.
-    pub latency: Latency,
+    pub latency: Delay,
     /// The share of messages that are lost, from 0 to 1.
     pub loss: Chance,
     /// The share of messages that arrive twice, from 0 to 1. Requests from clients are never duplicated.
@@ -81,7 +117,11 @@ pub struct NetworkConfig {
 impl Default for NetworkConfig {
     fn default() -> Self {
         NetworkConfig {
-            latency: Latency::Uniform(Span::new(Nanos::from_millis(1), Nanos::from_millis(10))),
+            transport: Transport::Messages,
+            user_timeout: None,
+            forward: false,
+            processing: None,
+            latency: Delay::Uniform(Span::new(Nanos::from_millis(1), Nanos::from_millis(10))),
             loss: Chance::NEVER,
             duplication: Chance::NEVER,
             corruption: Chance::NEVER,
@@ -112,80 +152,7 @@ pub struct Override {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
     /// The properties that differ.
-    pub network: LinkChange,
-}
-
-/// Changes to the properties of a link. Properties without a value keep their current value.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct LinkChange {
-    /// The one-way delay of a message.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub latency: Option<Latency>,
-    /// The share of messages that are lost, from 0 to 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub loss: Option<Chance>,
-    /// The share of messages that arrive twice, from 0 to 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub duplication: Option<Chance>,
-    /// The share of messages that arrive damaged and are dropped, from 0 to 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub corruption: Option<Chance>,
-    /// Whether messages can overtake each other.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub order: Option<Order>,
-    /// The capacity of the link per second.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bandwidth: Option<Rate>,
-    /// The amount of data that can wait on a link with limited bandwidth.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub queue: Option<Size>,
-    /// A much longer delay for some messages.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub straggle: Option<Straggle>,
-    /// A late second delivery of some messages.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub replay: Option<Replay>,
-}
-
-impl LinkChange {
-    /// Returns whether no property changes.
-    pub fn is_empty(&self) -> bool {
-        self.changes().is_empty()
-    }
-
-    /// Returns the keys of the properties that change.
-    pub fn changes(&self) -> Vec<&'static str> {
-        let keys = [
-            ("latency", self.latency.is_some()),
-            ("loss", self.loss.is_some()),
-            ("duplication", self.duplication.is_some()),
-            ("corruption", self.corruption.is_some()),
-            ("order", self.order.is_some()),
-            ("bandwidth", self.bandwidth.is_some()),
-            ("queue", self.queue.is_some()),
-            ("straggle", self.straggle.is_some()),
-            ("replay", self.replay.is_some()),
-        ];
-        keys.iter().filter(|(_, changed)| *changed).map(|(key, _)| *key).collect()
-    }
-
-    /// Names the changes for the story, with the amounts that are one number or a range.
-    pub(crate) fn changes_in_words(&self) -> String {
-        let amount = |key: &str| match (key, &self.latency) {
-            ("latency", Some(Latency::Constant(time))) => Some(time.to_string()),
-            ("latency", Some(Latency::Uniform(span))) => Some(format!("{} to {}", span.min, span.max)),
-            ("loss", _) => self.loss.map(percent),
-            ("straggle", _) => self.straggle.map(|late| format!("of {} by {}", percent(late.chance), late.length.max)),
-            _ => None,
-        };
-
-        let told = |key: &str| match (key, self.straggle) {
-            ("straggle", Some(late)) if late.chance == Chance::ALWAYS => format!("a delay of {}", late.length.max),
-            _ => amount(key).map_or(key.to_owned(), |amount| format!("{key} {amount}")),
-        };
-        Vec::from_iter(self.changes().into_iter().map(told)).join(", ")
-    }
+    pub network: LinkSettings,
 }
 
 /// Returns a share in per cent, with up to four decimals.

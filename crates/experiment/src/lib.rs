@@ -55,7 +55,7 @@ pub use estimate::{Estimate, are_equal, estimate, is_lower_bound, may_differ, qu
 pub use file::{
     Axis, ChartKind, Control, DrawnNodes, ExperimentFile, LawLine, Multiple, Plot, PointAt, Series, Statistic,
 };
-pub use interval::of_ratio as interval_of_ratio;
+pub use interval::{RUNS_FOR_A_MEAN, of_ratio as interval_of_ratio, of_share as interval_of_share};
 pub use judge::{Drawn, Finding, compare, drawn, findings, findings_of_plot, law_at};
 pub use law::{ChartPoint, Direction, Expectation, Law};
 pub use load::{Experiment, POINTS_MAX, Point};

@@ -331,7 +331,9 @@ fn run_for(
             let loses_nothing = metric.counts_losses() && matches!(sample, Sample::Amount(0) | Sample::Outcome(false));
             let is_unseen = !any(Metric::counts_violations) && (loses_nothing || !any(Metric::counts_losses));
             let violated = match &finished.summary.ending {
-                Ending::Violated(violation) if is_unseen => Some(violation.invariant.to_owned()),
+                Ending::Violated(violation) if is_unseen && !finished.is_only_late() => {
+                    Some(violation.invariant.to_owned())
+                }
                 _ => None,
             };
             match violated {

@@ -182,6 +182,8 @@ pub struct Profile {
     pub rate: PerSecond,
     /// The time within which a request must succeed.
     pub deadline: Nanos,
+    /// For each subject, whether a loss hits the packets of TCP.
+    pub have_tcp: Vec<bool>,
     /// For each subject, whether it takes an open load. Test commands, for example, do not.
     takes_load: Vec<bool>,
     entries: Vec<Entry>,
@@ -221,15 +223,16 @@ impl Profile {
         let rate = rate.or(own.and_then(|workload| workload.rate)).unwrap_or(USUAL_RATE);
         let deadline = deadline.or(own.map(|workload| workload.deadline)).unwrap_or(USUAL_DEADLINE);
 
-        let mut takes_load = Vec::new();
+        let (mut takes_load, mut have_tcp) = (Vec::new(), Vec::new());
         for Subject { scenario, .. } in &subjects {
             let mut closed = scenario.clone();
             (closed.file.workload.arrivals, closed.file.workload.script) = (None, None);
             let ready = find(&entries, &closed).and_then(|entry| entry.load(closed));
+            have_tcp.push(ready.as_ref().is_ok_and(|ready| scenario.file.has_tcp(&ready.harness())));
             takes_load.push(ready.is_ok_and(|ready| ready.takes_open_load()));
         }
 
-        let profile = Profile { subjects, seeds, from, length, points, rate, deadline, takes_load, entries };
+        let profile = Profile { subjects, seeds, from, length, points, rate, deadline, have_tcp, takes_load, entries };
         for point in &profile.points {
             profile.ready(point, seeds.first)?;
         }
@@ -317,7 +320,7 @@ impl Profile {
             (file.run.after_faults.is_some_and(|time| time > Nanos::ZERO), "run.after_faults=0s".to_owned()),
             (!file.failures.is_empty(), "failures={}".to_owned()),
             (file.plan.is_some(), "plan=null".to_owned()),
-            (checks != file.expect, format!("expect={}", json!(checks))),
+            (file.expect != checks.clone().into(), format!("expect={}", json!(checks))),
         ];
         changes.into_iter().filter_map(|(is_needed, change)| is_needed.then_some(change)).collect()
     }

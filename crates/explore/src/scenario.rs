@@ -6,7 +6,9 @@ use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_scenario::{Expect, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, ScenarioFile};
+use splitbrain_scenario::{
+    Expect, Expectations, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, ScenarioFile,
+};
 
 /// The options and limits of a search.
 #[derive(Clone, Debug)]
@@ -152,12 +154,12 @@ fn conclude(
 }
 
 /// Returns an error for each expectation that a search cannot check.
-fn not_searched(expect: &Expect) -> Vec<Problem> {
+fn not_searched(expect: &Expectations) -> Vec<Problem> {
     // A search ignores the faults, the workload and the times that such limits were measured for.
     let mut expect = expect.clone();
     expect.forget_as_written();
 
-    let about_time = expect.about_time().into_iter().map(|key| {
+    let about_time = expect.about_time().into_iter().chain(expect.limits.keys().map(String::as_str)).map(|key| {
         let why = format!("`explore` does not simulate time: leave this out with `--set expect.{key}=null`");
         Problem::at(format!("expect.{key}"), why)
     });

@@ -20,8 +20,9 @@ use splitbrain_experiment::{
     Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, drawn, findings, vacuities,
 };
 use splitbrain_scenario::Finished;
+use splitbrain_scenario::VerdictKind;
 use std::path::PathBuf;
-use target::Answer;
+use target::{Answer, Outcome};
 use timeline::Timeline;
 
 /// Everything that an experiment has shown.
@@ -80,6 +81,15 @@ impl Results {
         self.set_up = caption::phrases(experiment, &[]);
         // There is nothing to say about other runs.
         self.bounds.clear();
+    }
+
+    /// Returns the worst verdict of any point on the target.
+    pub fn verdict_on_target(&self) -> VerdictKind {
+        match self.answers.iter().map(|answer| answer.outcome).max() {
+            Some(Outcome::Kept) => VerdictKind::Pass,
+            Some(Outcome::Missed) => VerdictKind::Unmet,
+            Some(Outcome::Undecided) | None => VerdictKind::Undecided,
+        }
     }
 
     /// Returns the command that repeats the chart.

@@ -84,7 +84,8 @@ pub(crate) fn method(profile: &Profile) -> String {
     } else {
         String::new()
     };
-    format!("{load}{seeds} per point ({}); one kind of fault at a time, from {from} to {length}", profile.seeds)
+    let (range, transport) = (profile.seeds, crate::charted::caption::transport(&profile.have_tcp));
+    format!("{load}{seeds} per point ({range}); one kind of fault at a time, from {from} to {length}; {transport}")
 }
 
 /// Formats the table of limits, the commands that repeat unsafe and undecided runs, and the files written.

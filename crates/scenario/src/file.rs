@@ -1,13 +1,13 @@
 //! The types of a scenario file. Unknown keys, duplicate keys and wrong types are errors.
 
-use crate::Expect;
 use crate::failures::Failures;
 use crate::load::{ReadError, read};
+use crate::{DiskSettings, Expectations, SyncTime};
 use schemars::JsonSchema;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
-use splitbrain_core::node::{Nanos, NodeId, deserialised_from_text, serialised_as_text};
-use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
+use splitbrain_core::node::{Nanos, NodeId, Span, deserialised_from_text, serialised_as_text};
+use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_engine::overrides::{Draw, Redraw};
@@ -44,7 +44,7 @@ pub struct ScenarioFile {
     pub network: NetworkConfig,
     /// The disk that each node has.
     #[serde(default)]
-    pub disk: DiskConfig,
+    pub disk: DiskSettings,
     /// The faults that happen during the run.
     #[serde(default)]
     pub faults: Vec<Fault>,
@@ -83,7 +83,7 @@ pub struct ScenarioFile {
     pub swarm: BTreeMap<String, Vec<serde_json::Value>>,
     /// The expected result.
     #[serde(default)]
-    pub expect: Expect,
+    pub expect: Expectations,
 }
 
 /// The number of seeds in a sweep by default.
@@ -140,8 +140,8 @@ impl ScenarioFile {
         if self.faults.iter().any(|fault| fault.kind.is_on_disks()) {
             // On a disk with faults, every sync completes in a step of its own, even if it takes no time. A schedule
             // has a line for each of these steps.
-            self.disk.sync.min = self.disk.sync.min.max(Nanos(1));
-            self.disk.sync.max = self.disk.sync.max.max(Nanos(1));
+            let Span { min, max } = self.disk.sync.span();
+            self.disk.sync = SyncTime::Within(Span::new(min.max(Nanos(1)), max.max(Nanos(1))));
         }
         self.schedule = Some(schedule);
         self.faults.clear();
@@ -149,6 +149,7 @@ impl ScenarioFile {
         (self.seed, self.seeds) = (None, None);
         (self.network, self.workload, self.run) = Default::default();
         self.expect.forget_time();
+        self.expect.limits.clear();
         self
     }
 }

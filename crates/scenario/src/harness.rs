@@ -1,19 +1,41 @@
 //! Rejects the parts of a scenario that need something which its nodes do not have.
 
 use crate::{Problem, ScenarioFile};
-use splitbrain_core::node::Harness;
 use splitbrain_core::node::external::NamedAction;
 use splitbrain_core::node::order::Order;
+use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::config::Transport;
 use splitbrain_engine::faults::declared::{Fault, Kind, Request, Target, check_pattern};
+use splitbrain_engine::overrides::Draw;
 
 pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
     let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
     let unseen = unseen.map(|why| Problem::at("expect.leader-within", why));
     [impossible_fault(file, harness), unseen, unknown_log_line(file, harness), foreign_operation(file, harness)]
         .into_iter()
+        .chain([impossible_delivery(file, harness)])
         .flatten()
         .collect()
+}
+
+/// Reports the first key about the travel of messages that can have no effect.
+fn impossible_delivery(ScenarioFile { network, run, .. }: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+    let is_tcp = network.transport == Transport::Tcp;
+    let changed_message = run.draws.iter().position(|draw| matches!(draw, Draw::Message { .. }));
+    let (key, why) = match (harness.runs_servers, changed_message) {
+        (true, _) if network.forward => ("network.forward".into(), "real servers decide that: leave it out"),
+        (true, _) if network.user_timeout.is_some() => {
+            ("network.user_timeout".into(), "real servers set that on their sockets: leave it out")
+        }
+        (true, _) => return None,
+        _ if network.user_timeout == Some(Nanos::ZERO) => ("network.user_timeout".into(), "expected more than 0s"),
+        (_, Some(place)) if is_tcp => {
+            (format!("run.draws[{place}]"), "over TCP, a message has no fate of its own: expected a `degrade`")
+        }
+        _ => return None,
+    };
+    Some(Problem::at(key, why))
 }
 
 /// Reports the first fault that can never occur in these surroundings.
@@ -21,7 +43,7 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     let has_programs = harness.runs_servers || harness.has_processes;
     file.faults.iter().enumerate().find_map(|(place, fault)| {
         let key = format!("faults[{place}].{}", fault.kind.word());
-        if matches!(fault.kind, Kind::Kill(_)) && !has_programs {
+        if matches!(fault.kind, Kind::Kill(_)) && !has_programs && file.network.transport != Transport::Tcp {
             let why = format!(
                 "only `servers` and `maelstrom` have processes to kill: expected `crash` for `{}`",
                 file.protocol

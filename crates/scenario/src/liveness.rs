@@ -3,6 +3,7 @@
 use crate::protocol::Configured;
 use crate::{Expect, ScenarioFile};
 use splitbrain_core::node::{Delays, Nanos};
+use splitbrain_engine::config::{NetworkConfig, Transport};
 use splitbrain_engine::network::model::{LinkModel, NetworkModel};
 use splitbrain_engine::observe::liveness::LivenessBounds;
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -44,10 +45,11 @@ pub(crate) fn too_short(config: &dyn Configured, file: &ScenarioFile, delays: &D
 /// loses too much.
 pub(crate) fn liveness_bounds(
     config: &dyn Configured,
-    nodes: u32,
+    file: &ScenarioFile,
     delays: &Delays,
     network: &NetworkModel,
 ) -> Option<LivenessBounds> {
+    let nodes = file.nodes;
     let recovery = config.recovery_bound(nodes, delays);
     let steady = config.steady_bound(nodes, delays)?;
     let exchange = delays.message_max * 2 + delays.sync_max * 2;
@@ -64,7 +66,7 @@ pub(crate) fn liveness_bounds(
         batch: config.batch(),
     };
     let lossy = LivenessBounds { average: None, heard: None, due: FOREVER, ..lossless };
-    match loss(network) {
+    match loss(&file.network, network) {
         Loss::None => Some(lossless),
         // At least one of twenty attempts succeeds, even if each needs a dozen messages. The limit also allows for new
         // elections.
@@ -93,9 +95,18 @@ pub(crate) fn time_after_plan(config: &dyn Configured, nodes: u32, delays: &Dela
 
 const FOREVER: Nanos = Nanos(u64::MAX);
 
-fn loss(network: &NetworkModel) -> Loss {
-    let all = network.models.iter().chain([&network.clients]);
-    all.map(of_link).max().unwrap_or(Loss::None)
+fn loss(config: &NetworkConfig, network: &NetworkModel) -> Loss {
+    let of_links = network.models.iter().chain([&network.clients]).map(of_link).max().unwrap_or(Loss::None);
+    match (config.transport, of_links) {
+        // A queue at a node has no limit, and neither has the backoff after lost packets.
+        _ if config.processing.is_some() => Loss::Much,
+        (Transport::Tcp, Loss::Little | Loss::Some | Loss::Much) => Loss::Much,
+        // The first messages to a node that has restarted are lost with their connection.
+        (Transport::Tcp, Loss::None) => Loss::Little,
+        // A request that is forwarded to a former leader gets no answer.
+        (Transport::Messages, _) if config.forward => of_links.max(Loss::Little),
+        (Transport::Messages, _) => of_links,
+    }
 }
 
 fn of_link(model: &LinkModel) -> Loss {

@@ -75,8 +75,8 @@ impl Scenario {
         scenario.unresolved.faults.clear();
         scenario.unresolved.short_faults = SortedSet::new();
         scenario.remarks.clear();
-        let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect);
-        scenario.file.expect = Expect { holds, except, ..Expect::default() };
+        let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect.fixed);
+        scenario.file.expect = Expect { holds, except, ..Expect::default() }.into();
         scenario
     }
 

@@ -6,9 +6,9 @@ use crate::quantiles::resolve;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Harness, Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::config::{LinkChange, NetworkConfig, Override};
+use splitbrain_engine::config::{LinkSettings, NetworkConfig, Override, Transport};
 use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_engine::network::latency::{Draw, Latency};
+use splitbrain_engine::network::latency::{Delay, Draw};
 use splitbrain_engine::network::model::{LinkModel, ModelChange, NetworkModel, client_model};
 
 /// The maximum number of pairs of node classes. Each pair can have a link model of its own.
@@ -19,6 +19,19 @@ const LOCAL_LATENCY: Nanos = Nanos(100_000);
 pub(crate) const ALL: &str = "all";
 /// The same for all clients, unless a zone has this name.
 const CLIENTS: &str = "clients";
+
+impl crate::ScenarioFile {
+    /// This is no error, so that a chart can vary the transport of a preset.
+    pub(crate) fn unused_user_timeout(&self) -> Option<&'static str> {
+        let is_unused = self.network.user_timeout.is_some() && self.network.transport != Transport::Tcp;
+        is_unused.then_some(r#"`network.user_timeout` has no effect without "transport": "tcp""#)
+    }
+
+    /// Returns whether the links carry packets. Real servers make their own connections, whatever the transport is.
+    pub fn has_tcp(&self, harness: &Harness) -> bool {
+        self.network.transport == Transport::Tcp || harness.runs_servers
+    }
+}
 
 /// Returns the link models of a cluster with `nodes` nodes.
 ///
@@ -51,10 +64,13 @@ pub(super) fn resolve_network(
     }
 
     classify(&mut network, &sides)?;
-    let no_change = LinkChange::default();
     for (place, fault) in faults.iter().enumerate() {
-        let change = if let Kind::Degrade(degrade) = &fault.kind { &degrade.network } else { &no_change };
-        network.changes.push(resolve_change(change, &format!("faults[{place}].degrade.network"))?);
+        network.changes.push(match &fault.kind {
+            Kind::Degrade(degrade) => {
+                resolve_change(&degrade.network.clone().into(), &format!("faults[{place}].degrade.network"))?
+            }
+            _ => ModelChange::default(),
+        });
     }
     Ok(network)
 }
@@ -81,8 +97,8 @@ fn change_for_clients(change: &Override, place: usize) -> Result<ModelChange, Pr
     resolve_change(&change.network, &key)
 }
 
-fn check_latency(latency: &Latency, key: &str) -> Result<(), Problem> {
-    latency.check().map_err(|(inner, why)| Problem::at(format!("{key}.{inner}"), why))
+pub(crate) fn check_latency(latency: &Delay, key: &str) -> Result<(), Problem> {
+    crate::measured::check(latency).map_err(|(inner, why)| Problem::at(format!("{key}.{inner}"), why))
 }
 
 fn base_model(config: &NetworkConfig) -> LinkModel {
@@ -99,7 +115,7 @@ fn base_model(config: &NetworkConfig) -> LinkModel {
     }
 }
 
-fn resolve_change(change: &LinkChange, key: &str) -> Result<ModelChange, Problem> {
+fn resolve_change(change: &LinkSettings, key: &str) -> Result<ModelChange, Problem> {
     if let Some(latency) = &change.latency {
         check_latency(latency, &format!("{key}.latency"))?;
     }

@@ -1,6 +1,7 @@
 //! Checks a scenario against its protocol and its family.
 
 use crate::failures::Part;
+use crate::limits::Limit;
 use crate::liveness::{liveness_bounds, time_after_plan};
 use crate::load::section_with;
 use crate::names::{
@@ -13,7 +14,7 @@ use crate::regions::connect_clients;
 use crate::resolve::fit::check_faults;
 use crate::variants::with_variants;
 use crate::{Problem, ProblemKind, Scenario, ScenarioError, ScenarioFile};
-use splitbrain_core::node::{Delays, FormerBehaviour, Harness, Leaders, NodeRole, Protocol, SortedMap};
+use splitbrain_core::node::{Delays, FormerBehaviour, Harness, LONGEST, Leaders, Nanos, NodeRole, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::names::nearest;
 use splitbrain_core::spec::outline::Outline;
@@ -33,6 +34,7 @@ pub struct Prepared {
     pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
     pub(crate) script: Option<Vec<TimedOp>>,
     pub(crate) guest_ops: SortedMap<usize, GuestOp>,
+    pub(crate) limits: Vec<Limit>,
     /// The checks that do not count.
     pub except: Vec<String>,
     /// The behaviour that the schedule was written for, if it is not the current one.
@@ -67,6 +69,7 @@ impl Prepared {
         let harness = config.as_deref().and_then(|config| catch_panic(|| config.harness(scenario.file.nodes)).ok());
         let harness = harness.unwrap_or_default();
         let members = scenario.file.nodes - harness.helpers;
+        crate::resolve::workload::add_open_load(&mut scenario, &harness);
         crate::resolve::workload::choose(&mut scenario, harness.plain_workload);
         let declared = scenario.clone();
         found.extend(add_plan(&mut scenario.file, config.as_deref(), members).err());
@@ -99,6 +102,7 @@ impl Prepared {
             found.extend(crate::harness::problems(file, &harness));
             found.extend(crate::open_load::problem(file, &harness));
         }
+        let limits = crate::limits::parse(file, &protocol.measures(), &mut found);
         let script = crate::script::parse(protocol, file, &mut found);
         let guest_ops = crate::requests::parse(protocol, file, &harness, &mut found);
         let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &harness, &mut found));
@@ -122,8 +126,20 @@ impl Prepared {
         except.extend(not_promised(&*config, &file.expect).chain(harness.abilities.unused_checks).map(str::to_owned));
         scenario.file.run.after_faults = after_faults;
         let former = None;
-        Ok(Prepared { config, network, client_zones, schedule, script, guest_ops, except, scenario, declared, former }
-            .migrated())
+        Ok(Prepared {
+            config,
+            network,
+            client_zones,
+            schedule,
+            script,
+            guest_ops,
+            limits,
+            except,
+            scenario,
+            declared,
+            former,
+        }
+        .migrated())
     }
 
     /// Returns the configuration. `N` must be the protocol of the scenario.
@@ -201,9 +217,12 @@ pub(crate) fn roles_in(protocol: &ProtocolType, file: &ScenarioFile) -> Vec<Node
 
 /// Returns the delays of a cluster without active faults.
 pub(crate) fn delays(file: &ScenarioFile, network: &NetworkModel) -> Delays {
+    // A message can wait behind one from every other node and client.
+    let senders = u64::from(file.nodes) + u64::from(file.workload.clients);
+    let processing = file.network.processing.map_or(0, |each| each.max.0.saturating_mul(senders));
     Delays {
-        message_max: network.message_max(),
-        sync_max: file.disk.sync.max,
+        message_max: network.message_max() + Nanos(processing).min(LONGEST),
+        sync_max: file.disk.sync.span().max,
         retry_max: file.workload.timeout + file.workload.backoff.max + file.workload.think.max,
         refusal_max: file.workload.backoff.max + file.workload.think.max,
         clients: file.workload.clients,
@@ -227,7 +246,7 @@ fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &N
         ("describes its final reads", &|| _ = config.final_reads(file.nodes)),
         ("says its liveness bound", &|| _ = config.liveness_bound(file.nodes, &delays)),
         ("lists its deadlines", &|| _ = config.deadlines(file.nodes)),
-        ("says how quick it is", &|| _ = liveness_bounds(config, file.nodes, &delays, network)),
+        ("says how quick it is", &|| _ = liveness_bounds(config, file, &delays, network)),
         ("says how long to go on after a plan", &|| _ = time_after_plan(config, file.nodes, &delays)),
         ("describes its configuration", &|| _ = config.configuration()),
         ("says what it does not guarantee", &|| _ = config.not_guaranteed()),

@@ -3,15 +3,36 @@
 //!
 //! `libm` computes the same bits on every platform. The `ln` and `exp` of the standard library do not guarantee that.
 
+use crate::measured::{Histogram, Percentiles};
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::network::latency::{CELLS, Draw, Exponential, Latency, LogNormal, Normal, Pareto, Quantiles};
+use splitbrain_engine::network::latency::{
+    CELLS, Delay, Draw, Exponential, Latency, LogNormal, Normal, Pareto, Quantiles,
+};
 use std::sync::{Arc, LazyLock};
 
 /// The highest quantile in a table. Rarer values, about one in a million, are cut off.
 const LAST: f64 = 1.0 - 1.0 / (CELLS * CELLS) as f64;
 
-/// Converts the latency of a scenario to a distribution that the engine can draw from.
-pub fn resolve(latency: &Latency) -> Draw {
+/// Converts a delay of a scenario to a distribution that the engine can draw from. An invalid one takes no time.
+pub fn resolve(delay: &Delay) -> Draw {
+    let draw = match delay {
+        Delay::Percentiles(given) => Percentiles::of(given).ok().map(|known| table(None, |_, z| known.quantile(z))),
+        Delay::Histogram(text) => Histogram::parse(text).ok().map(|known| table(None, |p, _| known.quantile(p))),
+        _ => delay.formula().as_ref().map(of_formula),
+    };
+    draw.unwrap_or(Draw::Constant(Nanos::ZERO))
+}
+
+/// Returns a delay as a released type. A measured one becomes the formula with its median and its 99th percentile.
+pub fn nearest_formula(delay: &Delay) -> Latency {
+    delay.formula().unwrap_or_else(|| {
+        let draw = resolve(delay);
+        let [median, p99] = [draw.median(), draw.draw(u64::MAX / 100 * 99)].map(|time| time.max(Nanos(1)));
+        Latency::LogNormal(LogNormal { median, p99, max: Some(draw.max().max(p99)) })
+    })
+}
+
+fn of_formula(latency: &Latency) -> Draw {
     match latency {
         Latency::Constant(exactly) => Draw::Constant(*exactly),
         Latency::Uniform(span) => Draw::Uniform(*span),
@@ -73,7 +94,7 @@ static PLACES: LazyLock<Places> = LazyLock::new(|| {
 
 /// Returns the normal deviate of `p`: a share `p` of a normal distribution lies below this many standard deviations.
 /// Bisects the complementary error function, which is robust and precise enough.
-fn deviate(p: f64) -> f64 {
+pub(crate) fn deviate(p: f64) -> f64 {
     let below = |z: f64| 0.5 * libm::erfc(-z / std::f64::consts::SQRT_2);
     let (mut low, mut high) = (-10.0, 10.0);
     for _ in 0..60 {
@@ -117,7 +138,7 @@ mod tests {
     #[test]
     fn means_are_what_theory_says() {
         for (name, latency, mean) in all() {
-            let draw = resolve(&latency);
+            let draw = of_formula(&latency);
             let mut stream = Stream::new(1, Purpose::Link, 0);
             let count = 400_000;
             let sum: u64 = (0..count).map(|_| draw.draw(stream.next_word()).0).sum();
@@ -133,7 +154,7 @@ mod tests {
             let off = found.0.abs_diff(wanted.0) * 1000 / wanted.0;
             assert!(off <= 5, "{what}: {found} instead of {wanted}");
         };
-        let of = |name: &str| resolve(&all().into_iter().find(|(n, ..)| *n == name).unwrap().1);
+        let of = |name: &str| of_formula(&all().into_iter().find(|(n, ..)| *n == name).unwrap().1);
         near(of("log-normal").draw(share(0.5)), ms(10), "the median");
         near(of("log-normal").draw(share(0.99)), ms(40), "99 %");
         near(of("pareto").draw(share(0.99)), ms(5), "99 %");
@@ -145,7 +166,7 @@ mod tests {
     #[test]
     fn no_draw_is_below_the_least_or_above_the_most() {
         for (name, latency, _) in all() {
-            let draw = resolve(&latency);
+            let draw = of_formula(&latency);
             let mut last = Nanos::ZERO;
             for step in 0..100_000u64 {
                 let now = draw.draw(step * (u64::MAX / 100_000));
@@ -154,9 +175,9 @@ mod tests {
             }
             assert!(draw.max() >= last);
         }
-        let cut = resolve(&Latency::Pareto(Pareto { min: ms(1), p99: ms(500), max: Some(ms(600)) }));
+        let cut = of_formula(&Latency::Pareto(Pareto { min: ms(1), p99: ms(500), max: Some(ms(600)) }));
         assert_eq!((cut.draw(0), cut.draw(u64::MAX), cut.max()), (ms(1), ms(600), ms(600)));
-        let constant = resolve(&Latency::LogNormal(LogNormal { median: ms(3), p99: ms(3), max: None }));
+        let constant = of_formula(&Latency::LogNormal(LogNormal { median: ms(3), p99: ms(3), max: None }));
         assert_eq!((constant.draw(0), constant.draw(u64::MAX)), (ms(3), ms(3)));
     }
 
@@ -165,7 +186,7 @@ mod tests {
     fn tables_are_pinned() {
         let words = [0, 1 << 62, 3 << 62, u64::MAX - (1 << 50), u64::MAX];
         let found: Vec<Vec<u64>> =
-            all().iter().map(|(_, latency, _)| words.map(|word| resolve(latency).draw(word).0).to_vec()).collect();
+            all().iter().map(|(_, latency, _)| words.map(|word| of_formula(latency).draw(word).0).to_vec()).collect();
         let pinned: [[u64; 5]; 4] = [
             [26184995, 46627551, 53372449, 69209652, 73815005],
             [585239, 6690240, 14947146, 98694642, 170870483],

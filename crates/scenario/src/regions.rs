@@ -6,8 +6,8 @@ use crate::{Problem, ScenarioFile};
 use splitbrain_core::node::{Nanos, NodeId, SortedSet, Span};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::story::some_of;
-use splitbrain_engine::config::{LinkChange, NetworkConfig, Override};
-use splitbrain_engine::network::latency::Latency;
+use splitbrain_engine::config::{LinkSettings, NetworkConfig, Override};
+use splitbrain_engine::network::latency::Delay;
 use splitbrain_engine::network::model::{ClientZone, LinkModel, NetworkModel};
 
 /// Returns the zones that the table names.
@@ -24,17 +24,17 @@ pub(crate) fn unknown_zone(name: &str, known: &[&str]) -> String {
 }
 
 /// Returns half of a round trip. Measured tables have a slightly different time for each direction.
-fn one_way(network: &NetworkConfig, from: &str, to: &str) -> Option<Latency> {
+fn one_way(network: &NetworkConfig, from: &str, to: &str) -> Option<Delay> {
     let entry = |row: &str, column: &str| network.rtt.get(row)?.get(column);
     let trip = entry(from, to).or(entry(to, from))?;
-    Some(Latency::Uniform(Span::new(Nanos(trip.min.0 / 2), Nanos(trip.max.0 / 2))))
+    Some(Delay::Uniform(Span::new(Nanos(trip.min.0 / 2), Nanos(trip.max.0 / 2))))
 }
 
 /// Returns the table as overrides. Some name zones that have only clients.
 pub(crate) fn as_overrides(network: &NetworkConfig) -> Vec<Override> {
     let zones = in_table(network);
     let link = |from: &str, to: &str| {
-        let network = LinkChange { latency: Some(one_way(network, from, to)?), ..LinkChange::default() };
+        let network = LinkSettings { latency: Some(one_way(network, from, to)?), ..LinkSettings::default() };
         Some(Override { between: None, from: Some(from.to_owned()), to: Some(to.to_owned()), network })
     };
     zones.iter().flat_map(|from| zones.iter().filter_map(|to| link(from, to))).collect()

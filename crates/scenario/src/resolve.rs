@@ -19,7 +19,8 @@ use faults::{Cluster, Neighbours, read_fault};
 use serde_json::Value;
 use splitbrain_core::node::{Harness, SortedSet};
 use splitbrain_engine::cluster::panics::catch_panic;
-use splitbrain_engine::faults::declared::{Crash, Fault, Kind};
+use splitbrain_engine::config::Transport;
+use splitbrain_engine::faults::declared::{Crash, Fault, Kill, Kind};
 
 /// The parts of a document that only its protocol can read.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -56,7 +57,8 @@ impl Scenario {
             found.extend(programs::rename_keys(&mut self.file, protocol).err());
             host::keep_real_cpu(&mut self.file);
         } else {
-            self.file.faults.iter_mut().for_each(crash_instead_of_kill);
+            let transport = self.file.network.transport;
+            self.file.faults.iter_mut().for_each(|fault| choose_end_of_node(fault, transport));
         }
 
         members::resolve(self, protocol, found);
@@ -106,10 +108,13 @@ impl Scenario {
     }
 }
 
-/// A simulated node has no processes, and so only one way to end.
-fn crash_instead_of_kill(fault: &mut Fault) {
+/// A simulated node has no processes. Only its connections can show whether its machine has survived.
+fn choose_end_of_node(fault: &mut Fault, transport: Transport) {
     let is_plain_stop = matches!(&fault.kind, Kind::Stop(stop) if stop.signal == Default::default());
     if is_plain_stop || matches!(fault.kind, Kind::Kill(_)) {
-        fault.kind = Kind::Crash(Crash::new());
+        fault.kind = match transport {
+            Transport::Messages => Kind::Crash(Crash::new()),
+            Transport::Tcp => Kind::Kill(Kill::new()),
+        };
     }
 }

@@ -1,18 +1,20 @@
 //! Runs a prepared scenario and compares the result with its expectations.
 
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
+use crate::metric::Metric;
 use crate::mixed::summed;
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use crate::{Observations, RunOptions, Runnable, Seeded, Verdict, VerdictKind, history};
+use crate::{Observations, RunOptions, Runnable, Seeded, SyncTime, Verdict, VerdictKind, history};
 use serde_json::json;
 use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, Revision, within};
 use splitbrain_engine::cluster::panics::catch_panic;
-use splitbrain_engine::config::WorkloadConfig;
+use splitbrain_engine::config::{DiskConfig, NetworkConfig, Transport, WorkloadConfig};
 use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
+use splitbrain_engine::network::latency::Draw;
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::liveness::LivenessBounds;
@@ -20,7 +22,7 @@ use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
-use splitbrain_engine::run::{setup::Setup, timed::run_any};
+use splitbrain_engine::run::{setup::Delivery, setup::Setup, timed::run_any};
 use std::rc::Rc;
 
 /// The pause of clients whose links have no latency. They then work about as often as on the default network.
@@ -72,7 +74,7 @@ impl Prepared {
             (outcome, surroundings.failpoints.take().observed)
         });
 
-        let mut run = self.judged(outcome);
+        let mut run = self.with_limits(self.judged(outcome));
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
         run.observations.cold_starts = monitor.cold_starts.take();
@@ -86,8 +88,9 @@ impl Prepared {
     fn run_timed(&self, seed: u64, options: &mut RunOptions, surroundings: &Surroundings) -> AnyOutcome {
         let mut blueprint = self.timed_blueprint(seed);
         blueprint.surroundings = Surroundings { salt: blueprint.surroundings.salt, ..surroundings.clone() };
-        blueprint.counts_losses = options.counts_losses;
-        blueprint.tells_story = options.story;
+        let limits = |is_needed: fn(&Metric) -> bool| self.limits.iter().any(|limit| is_needed(&limit.metric));
+        blueprint.counts_losses = options.counts_losses || limits(Metric::counts_losses);
+        blueprint.tells_story = options.story || limits(|metric| matches!(metric, Metric::OfFamily(_)));
         // A run of programs begins again when it finds a yield point, and a sink cannot take anything back.
         if !self.is_external() {
             blueprint.line_sink = options.line_sink.take();
@@ -182,7 +185,7 @@ impl Prepared {
         Script {
             nodes: file.nodes,
             // If a recorded run had separate steps for syncs, its schedule has a line for each of them.
-            immediate: file.disk.sync.max == Nanos::ZERO
+            immediate: file.disk.sync.is_instant()
                 && !lines.iter().any(|line| matches!(line.what, ScheduleStep::Sync(..))),
             lines: lines.to_vec(),
             except: self.except.clone(),
@@ -194,7 +197,7 @@ impl Prepared {
     pub(crate) fn usually_too_short(&self) -> Option<String> {
         let file = &self.scenario.file;
         let delays = delays(file, &self.network);
-        let sync_median = within(1 << 63, file.disk.sync);
+        let sync_median = self.measured_sync().map_or(within(1 << 63, file.disk.sync.span()), |draw| draw.median());
         let usual = Delays { message_max: self.network.message_median(), sync_max: sync_median, ..delays };
         too_short(&*self.config, file, &usual)
     }
@@ -205,7 +208,7 @@ impl Prepared {
         // The limits leave room for timeouts that expire occasionally, so median delays are enough for this decision.
         let is_quick = self.usually_too_short().is_none();
         let bounds = |network: &NetworkModel| {
-            let bounds = liveness_bounds(&*self.config, file.nodes, &delays, network).filter(|_| is_quick)?;
+            let bounds = liveness_bounds(&*self.config, file, &delays, network).filter(|_| is_quick)?;
             // A client that asks a random node may be refused by nodes that know no leader.
             let refusals = if file.workload.roam.is_never() { Nanos::ZERO } else { delays.refusal_max * 2 };
             Some(LivenessBounds { average: bounds.average.map(|average| average + refusals), ..bounds })
@@ -214,7 +217,9 @@ impl Prepared {
             nodes: file.nodes,
             network: self.network.clone(),
             client_zones: self.client_zones.clone(),
-            disk: file.disk.clone(),
+            delivery: self.delivery(),
+            disk: DiskConfig { sync: file.disk.sync.span(), budget: file.disk.budget },
+            measured_sync: self.measured_sync(),
             faults: file.faults.clone(),
             workload: self.workload(),
             run_for: file.faults_end(),
@@ -242,6 +247,18 @@ impl Prepared {
             record,
             twins: false,
         }
+    }
+
+    fn delivery(&self) -> Delivery {
+        let NetworkConfig { transport, user_timeout, forward, processing, .. } = self.scenario.file.network;
+        // Real servers make their own connections.
+        let is_tcp = transport == Transport::Tcp && !self.harness().runs_servers;
+        Delivery { is_tcp, user_timeout, forwards: forward, processing }
+    }
+
+    fn measured_sync(&self) -> Option<Draw> {
+        let SyncTime::Drawn(delay) = &self.scenario.file.disk.sync else { return None };
+        Some(crate::quantiles::resolve(delay))
     }
 
     fn workload(&self) -> WorkloadConfig {

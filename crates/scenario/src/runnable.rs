@@ -40,6 +40,11 @@ impl Finished {
     pub fn shows_no_violation(&self) -> bool {
         !matches!(self.summary.ending, Ending::Violated(_))
     }
+
+    /// Returns whether the run has reached its end, and has violated nothing but a time limit.
+    pub fn is_only_late(&self) -> bool {
+        matches!(&self.summary.ending, Ending::Violated(violation) if self.summary.late.contains(violation))
+    }
 }
 
 /// Something that can run from any seed: a scenario, or a swarm that draws a different
@@ -213,7 +218,7 @@ impl Runnable for Prepared {
         // A scenario that names its checks is vacuous if one of them is off.
         let expects_all = self.scenario.file.expect.holds.iter().any(|check| check == "all");
         let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
-        let others = others.into_iter().flatten().map(str::to_owned);
+        let others = others.into_iter().chain([self.scenario.file.unused_user_timeout()]).flatten().map(str::to_owned);
         self.unused_options()
             .into_iter()
             .chain(others)

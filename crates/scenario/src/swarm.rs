@@ -242,7 +242,7 @@ impl Swarm {
         let mut variant = self.scenario.with_document(scenario);
         let file = &mut variant.file;
         overrides.extend_from_slice(further);
-        file.expect = file.expect.of_swarm(&overrides);
+        file.expect = file.expect.of_swarm(&overrides).into();
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
         (variant.drawn, variant.overrides) = (Some(features), overrides);

@@ -1,9 +1,9 @@
 //! Starts real servers once without faults. If that fails, the scenario is wrong, and no search should begin.
 
-use crate::{Expect, Prepared, Problem, RunConfig, RunOptions, ScenarioError, ScenarioFile};
+use crate::{Prepared, Problem, RunConfig, RunOptions, ScenarioError, ScenarioFile};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::monitor::{Obstacle, Progress};
-use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
+use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::observe::summary::Ending;
 
 impl Prepared {
@@ -12,7 +12,7 @@ impl Prepared {
         let WorkloadConfig { timeout, deadline, .. } = declared.workload;
         let file = ScenarioFile {
             network: NetworkConfig::default(),
-            disk: DiskConfig::default(),
+            disk: Default::default(),
             faults: Vec::new(),
             failures: Default::default(),
             plan: None,
@@ -20,7 +20,7 @@ impl Prepared {
             schedule: None,
             lenient: false,
             run: RunConfig { length: Nanos::from_millis(1), read_back: false, ..RunConfig::default() },
-            expect: Expect::default(),
+            expect: Default::default(),
             ..declared.clone()
         };
 

@@ -4,7 +4,6 @@ use crate::properties::{Kind, Property};
 use crate::setup::{Setup, Subject};
 use crate::show::{Shown, show};
 use crate::{Failure, FailureKind};
-use splitbrain_engine::config::DiskConfig;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::schedule;
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile, VerdictKind};
@@ -132,7 +131,7 @@ fn as_schedule(load: &Load, found: &Found) -> Option<Found> {
     // Steps for syncs are needed only if the failure depends on a copy that is not durable yet.
     let mut immediate = file.clone();
     immediate.schedule.as_mut()?.retain(|line| line.split(' ').find(|word| !word.starts_with('@')) != Some("sync"));
-    immediate.disk = DiskConfig::default();
+    immediate.disk = Default::default();
     let without_syncs = (immediate.schedule != file.schedule).then(|| same_failure(&immediate)).flatten();
     without_syncs.and_then(|simpler| as_schedule(load, &simpler)).or_else(|| same_failure(&file))
 }

@@ -80,10 +80,22 @@ pub struct ScenarioFile {
 }
 
 convert_struct!(ScenarioFile = inner::ScenarioFile {
-    schema, about, source, protocol, nodes, config, node_config, disk, plan, schedule, lenient,
-    run, seed, seeds, swarm, expect;
-    network, faults, workload; failures
+    schema, about, source, protocol, nodes, config, node_config, plan, schedule, lenient,
+    run, seed, seeds, swarm;
+    network, disk, faults, workload, expect; failures
 });
+
+impl Released for Expect {
+    type Inner = inner::Expectations;
+
+    fn from_inner(inner: inner::Expectations) -> Self {
+        inner.fixed
+    }
+
+    fn to_inner(&self) -> inner::Expectations {
+        self.clone().into()
+    }
+}
 
 impl ScenarioFile {
     /// All keys of the file, in their usual order.
@@ -147,7 +159,11 @@ impl Released for Scenario {
         inner.file.workload.rate = self.inner.file.workload.rate;
         inner.file.workload.warm_up = self.inner.file.workload.warm_up;
         inner.file.workload.zones.clone_from(&self.inner.file.workload.zones);
-        inner.file.network.rtt.clone_from(&self.inner.file.network.rtt);
+        super::network::restore_later_keys(&mut inner.file.network, &self.inner.file.network);
+        if self.file.disk.sync == self.inner.file.disk.sync.span() {
+            inner.file.disk.sync.clone_from(&self.inner.file.disk.sync);
+        }
+        inner.file.expect.limits.clone_from(&self.inner.file.expect.limits);
         inner.file.failures.clone_from(&self.inner.file.failures);
         inner
     }

@@ -50,6 +50,9 @@ pub(crate) struct ChartArgs {
     /// The same for a lower limit, such as `99%`
     #[arg(long, value_name = "LIMIT", group = "kind", allow_negative_numbers = true)]
     pub at_least: Option<String>,
+    /// Exit with 1 if any point misses the target, and with 4 if one is undecided
+    #[arg(long)]
+    pub check: bool,
     /// Title of the chart [default: the experiment's question, or the names of the metric and the axes]
     #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub title: Option<String>,

@@ -11,8 +11,8 @@ use crate::shared::write::{NewFile, make_folder, write_files, write_new};
 use input::{Input, inputs};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
-    ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Unmeasured, controls, drawn,
-    failed_run, measure, timeline,
+    ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Target, Unmeasured, controls,
+    drawn, failed_run, measure, timeline,
 };
 use splitbrain_report::chart::{Files, Gallery, Style, fits_in_caption, of_results, of_run};
 use splitbrain_report::charted::Results;
@@ -33,6 +33,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, q
     // hour.
     let inputs = inputs(catalog, args)?;
     check_stems(&inputs, &folder)?;
+    if let Some(input) = inputs.iter().find(|it| args.check && Target::of(&it.experiment.file) == Ok(None)) {
+        let origin = &input.experiment.origin;
+        return Err(Failure::Bad(format!("--check: {origin} has no target: expected one such as `--at-least 99%`")));
+    }
     let points = inputs.iter().flat_map(|input| &input.experiment.points);
     points
         .filter(|point| point.x == 0 && catalog.stored.is_empty())
@@ -117,6 +121,7 @@ fn draw_all(
             verdicts.push(VerdictKind::Vacuous);
         }
         verdicts.extend(failures(&found.results));
+        verdicts.extend(args.check.then(|| found.results.verdict_on_target()));
     }
 
     if !missing.is_empty() {

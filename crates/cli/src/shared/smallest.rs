@@ -7,7 +7,6 @@ use crate::shared::provenance::stamped;
 use crate::shared::write::{NewFile, write_files};
 use serde_json::{Map, Value, json};
 use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::config::DiskConfig;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::{interrupt, schedule};
@@ -49,7 +48,7 @@ struct Smallest {
 impl Smallest {
     fn of(Found { mut file, steps, evidence, reason, .. }: Found) -> Self {
         if reason.is_stall() {
-            file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
+            file.expect.stalls = file.expect.stalls.take().or_else(|| phrase(&evidence));
         }
         let (parts, timeline) = Default::default();
         Smallest {
@@ -101,7 +100,7 @@ pub(crate) fn shrink_seed(
     let load = |file: &ScenarioFile| load(entry, scenario, file);
     let failed = first_failure(&load, &scenario.file, seed)?;
     let mut start = failed.clone();
-    start.file.expect = expecting(&scenario.file.expect, &failed);
+    start.file.expect = expecting(&scenario.file.expect, &failed).into();
     let mut progress = Progress::new(quiet);
     let mut smallest = shrink(&load, start, by_steps, &mut progress);
     smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
@@ -247,7 +246,7 @@ fn with_immediate_disks(file: &ScenarioFile) -> Option<ScenarioFile> {
     let is_sync = |line: &String| line.split(' ').find(|word| !word.starts_with('@')) == Some("sync");
     let mut simpler = file.clone();
     simpler.schedule.as_mut()?.retain(|line| !is_sync(line));
-    simpler.disk.sync = DiskConfig::default().sync;
+    simpler.disk.sync = Default::default();
     (simpler.schedule != file.schedule).then_some(simpler)
 }
 

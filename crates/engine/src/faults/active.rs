@@ -19,6 +19,8 @@ pub(crate) struct ActiveFaults {
     active: Vec<ActiveFault>,
     /// Whether any node is paused or slow.
     delay_steps: bool,
+    /// Whether nodes take time without any fault.
+    always_delay: bool,
     /// Whether the latest of two slowdowns applies instead of the harsher one, as in earlier releases.
     pub latest_wins: bool,
 }
@@ -26,6 +28,10 @@ pub(crate) struct ActiveFaults {
 impl ActiveFaults {
     pub fn is_empty(&self) -> bool {
         self.active.is_empty()
+    }
+
+    pub fn new(always_delay: bool) -> Self {
+        ActiveFaults { delay_steps: always_delay, always_delay, ..ActiveFaults::default() }
     }
 
     /// Returns whether any node is paused or slow.
@@ -41,7 +47,7 @@ impl ActiveFaults {
 
     fn remove(&mut self, which: impl Fn(&ActiveFault) -> bool) -> Vec<ActiveFault> {
         let removed = self.active.extract_if(.., |active| which(active)).collect();
-        self.delay_steps = self.active.iter().any(|active| delays_steps(active.node_fault));
+        self.delay_steps = self.always_delay || self.active.iter().any(|active| delays_steps(active.node_fault));
         removed
     }
 

@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Nanos, Span, within};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The distribution of the one-way delay of messages.
@@ -21,6 +22,56 @@ pub enum Latency {
     Exponential(Exponential),
     /// A Pareto distribution (a power law), in which a few messages take very long.
     Pareto(Pareto),
+}
+
+/// The distribution of a delay: a formula, or what was measured.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Delay {
+    /// The same delay for every message.
+    Constant(Nanos),
+    /// A uniform distribution over an interval.
+    Uniform(Span),
+    /// A normal distribution. Negative values become 0.
+    Normal(Normal),
+    /// A log-normal distribution, which has a long tail. Delays in real networks often look like this.
+    LogNormal(LogNormal),
+    /// An exponential distribution: the time until an event that is equally likely at every moment.
+    Exponential(Exponential),
+    /// A Pareto distribution (a power law), in which a few messages take very long.
+    Pareto(Pareto),
+    /// At least two measured percentiles, and perhaps `min` and `max`: `{ "p50": "2ms", "p99.9": "80ms" }`.
+    Percentiles(BTreeMap<String, Nanos>),
+    /// The lines of one histogram, as Prometheus prints them.
+    Histogram(String),
+}
+
+impl From<Latency> for Delay {
+    fn from(latency: Latency) -> Self {
+        match latency {
+            Latency::Constant(time) => Delay::Constant(time),
+            Latency::Uniform(span) => Delay::Uniform(span),
+            Latency::Normal(normal) => Delay::Normal(normal),
+            Latency::LogNormal(normal) => Delay::LogNormal(normal),
+            Latency::Exponential(exponential) => Delay::Exponential(exponential),
+            Latency::Pareto(pareto) => Delay::Pareto(pareto),
+        }
+    }
+}
+
+impl Delay {
+    /// Returns the distribution, unless it was measured.
+    pub fn formula(&self) -> Option<Latency> {
+        Some(match *self {
+            Delay::Constant(time) => Latency::Constant(time),
+            Delay::Uniform(span) => Latency::Uniform(span),
+            Delay::Normal(normal) => Latency::Normal(normal),
+            Delay::LogNormal(normal) => Latency::LogNormal(normal),
+            Delay::Exponential(exponential) => Latency::Exponential(exponential),
+            Delay::Pareto(pareto) => Latency::Pareto(pareto),
+            Delay::Percentiles(_) | Delay::Histogram(_) => return None,
+        })
+    }
 }
 
 /// A normal distribution.

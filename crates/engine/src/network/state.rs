@@ -95,7 +95,7 @@ const REMEMBERED: usize = 16;
 
 pub(crate) struct Network {
     pub model: NetworkModel,
-    links: Links,
+    pub(super) links: Links,
     cuts: Vec<Cut>,
     /// Whether a link is cut, by sender and receiver. `None` if it has not been used since the last change.
     known_cuts: [[Option<bool>; REMEMBERED]; REMEMBERED],
@@ -106,7 +106,11 @@ pub(crate) struct Network {
     pub draws: Draws,
     /// Whether any link has limited bandwidth, so that the sizes of messages matter.
     pub sizes_count: bool,
+    /// Whether the links carry the packets of TCP, and not whole messages.
+    pub carries_packets: bool,
     /// Whether all links are plain and none is cut or changed. This is the usual state and allows a faster path.
+    pub are_links_plain: bool,
+    /// Whether messages can take that path.
     quiet: bool,
     /// Occurrences that have lost or changed a message. The caller marks them as effective.
     pub effective: Vec<usize>,
@@ -114,7 +118,7 @@ pub(crate) struct Network {
 }
 
 impl Network {
-    pub fn new(model: NetworkModel, nodes: u32, seed: u64, draws: Draws) -> Self {
+    pub fn new(model: NetworkModel, nodes: u32, seed: u64, draws: Draws, carries_packets: bool) -> Self {
         let links = Links::new(seed, Purpose::Link, nodes as usize, nodes as usize);
         let narrow = model.models.iter().any(|model| model.bandwidth.is_some());
         let sizes_count = narrow || model.changes.iter().any(|change| change.bandwidth.is_some());
@@ -130,6 +134,8 @@ impl Network {
             latest_wins,
             draws,
             sizes_count,
+            carries_packets,
+            are_links_plain: false,
             quiet,
             effective,
             traffic,
@@ -152,7 +158,8 @@ impl Network {
     fn look_whether_quiet(&mut self) {
         self.known_cuts = [[None; REMEMBERED]; REMEMBERED];
         let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
-        self.quiet = plain && self.cuts.is_empty() && self.changed.is_empty() && self.draws.are_plain();
+        self.are_links_plain = plain && self.cuts.is_empty() && self.changed.is_empty();
+        self.quiet = self.are_links_plain && self.draws.are_plain() && !self.carries_packets;
     }
 
     /// Returns whether a message on this link can only be lost or arrive once. If so, the caller can use
@@ -178,10 +185,16 @@ impl Network {
     /// Determines which changes affect the kind of the next message.
     #[inline(never)]
     pub fn select(&mut self, message: &dyn std::fmt::Debug) {
+        if self.changed.iter().any(|changed| !changed.kinds.is_empty()) {
+            self.select_kinds(&[&kind_of_value(&message)]);
+        }
+    }
+
+    /// Does the same for a packet that has messages of these kinds.
+    pub fn select_kinds(&mut self, kinds: &[&str]) {
         for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
-            let kind = kind_of_value(&message);
-            changed.is_selected =
-                changed.kinds.iter().any(|name| *name == kind || kind.split(':').any(|part| part == name));
+            let is_named = |kind: &str, name: &str| name == kind || kind.split(':').any(|part| part == name);
+            changed.is_selected = kinds.iter().any(|kind| changed.kinds.iter().any(|name| is_named(kind, name)));
         }
     }
 
@@ -249,7 +262,7 @@ impl Network {
     /// Determines the fate of a message on a link whose properties have changed. Marks a change as effective if the
     /// message would have had a different fate without it.
     #[inline(never)]
-    fn changed_fate(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
+    pub(super) fn changed_fate(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
         let ends = (from.index(), to.index());
         let base = self.model.link(from, to);
         let mut concerning = self.changed.iter().filter(|changed| changed.concerns(from, to));

@@ -56,10 +56,22 @@ impl TimedRun<'_> {
 
     /// Hands a reply to its client.
     pub fn on_answer(&mut self, from: NodeId, request: RequestId, number: u64, outcome: Outcome<ReplyId>) {
-        if self.transport.cuts_client(request.client, from, Direction::Reply) {
-            return;
+        let asked = self.transport.take_proxy(request, from).unwrap_or(from);
+        if !self.transport.cuts_client(request.client, asked, Direction::Reply) {
+            self.take_answer(request, asked, from, number, outcome);
         }
+    }
 
+    /// Lets a client act on the reply of the node `from`, which it gets from the node that it has `asked`.
+    #[inline]
+    pub fn take_answer(
+        &mut self,
+        request: RequestId,
+        asked: NodeId,
+        from: NodeId,
+        number: u64,
+        outcome: Outcome<ReplyId>,
+    ) {
         let now = self.cluster.now;
         if let Outcome::Done(reply) = outcome {
             if self.clients.is_guest(request.client) {
@@ -73,7 +85,7 @@ impl TimedRun<'_> {
             }
         }
 
-        let action = self.of_clients(|clients| clients.answered(request, (from, number), outcome, now));
+        let action = self.of_clients(|clients| clients.answered(request, asked, (from, number), outcome, now));
         self.note_ended();
         self.perform(request.client, action);
     }

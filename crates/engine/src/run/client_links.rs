@@ -2,9 +2,11 @@
 
 use crate::clients::operations::{OpId, ReplyId};
 use crate::network::client_cuts::{Direction, zone_of};
-use crate::network::model::ClientZone;
+use crate::network::links::Fate;
+use crate::network::model::LinkModel;
 use crate::overrides::End;
 use crate::run::event::Event;
+use crate::run::streams::REQUEST_SIZE;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
 
@@ -12,12 +14,40 @@ impl TimedTransport {
     /// Returns whether a request or a reply can only be lost or arrive once. This allows a faster path.
     #[inline(always)]
     fn are_client_links_quiet(&self) -> bool {
-        let are_alike = self.client_cuts.is_empty() && self.client_zones.is_empty();
+        let are_alike = self.client_cuts.is_empty() && self.are_clients_alike;
         are_alike && self.network.model.clients.is_plain() && self.draws.are_plain()
     }
 
-    fn zone_of(&self, client: ClientId) -> Option<&ClientZone> {
-        zone_of(client, self.client_cuts.pool, self.client_zones.len()).map(|zone| &self.client_zones[zone])
+    pub(super) fn client_link(&self, client: ClientId, node: NodeId, direction: Direction) -> &LinkModel {
+        self.network.model.of_client(self.kind_of_link(client, node, direction))
+    }
+
+    fn kind_of_link(&self, client: ClientId, node: NodeId, direction: Direction) -> Option<u32> {
+        let zone = &self.client_zones[zone_of(client, self.client_cuts.pool, self.client_zones.len())?];
+        Some(if direction == Direction::Request { zone.requests[node.index()] } else { zone.replies[node.index()] })
+    }
+
+    /// Draws the fate of a message or a packet on a link of a client. Returns `None` if the link is cut.
+    pub(super) fn fate_for_client(
+        &mut self,
+        now: Nanos,
+        client: ClientId,
+        node: NodeId,
+        direction: Direction,
+    ) -> Option<Fate> {
+        let link = self.network.model.of_client(self.kind_of_link(client, node, direction));
+        let (mut fate, from, to) = match direction {
+            Direction::Request => {
+                (self.requests.fate(client.index(), node.index(), now, link, 0), End::Client(client), End::Node(node))
+            }
+            Direction::Reply => {
+                (self.replies.fate(node.index(), client.index(), now, link, 0), End::Node(node), End::Client(client))
+            }
+        };
+        if !self.draws.are_plain() && !self.network.carries_packets {
+            self.draws.fate(now, from, to, &mut fate);
+        }
+        (!self.cuts_client(client, node, direction)).then_some(fate)
     }
 
     /// Sends a client's request to a node. Returns `false` if it is lost.
@@ -35,15 +65,15 @@ impl TimedTransport {
 
     #[inline(never)]
     fn ask_slow(&mut self, now: Nanos, node: NodeId, request: RequestId, op: OpId) -> bool {
-        let link = self.network.model.of_client(self.zone_of(request.client).map(|zone| zone.requests[node.index()]));
-        let mut fate = self.requests.fate(request.client.index(), node.index(), now, link, 0);
-        if !self.draws.are_plain() {
-            self.draws.fate(now, End::Client(request.client), End::Node(node), &mut fate);
+        self.forwarding.iter_mut().for_each(|forwarding| forwarding.on_asked(node, request, op));
+        let event = Event::Request { node, request, op };
+        if self.network.carries_packets {
+            self.write_request(now, node, request, event);
+            return true;
         }
-        if self.cuts_client(request.client, node, Direction::Request) {
-            return false;
-        }
-        fate.for_each_arrival(|at| _ = self.queue.push(at, Event::Request { node, request, op }));
+
+        let Some(fate) = self.fate_for_client(now, request.client, node, Direction::Request) else { return false };
+        fate.for_each_arrival(|at| _ = self.queue.push(at, event));
         fate.arrives.is_ok()
     }
 
@@ -64,16 +94,31 @@ impl TimedTransport {
 
     #[inline(never)]
     fn answer_slow(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
-        let link = self.network.model.of_client(self.zone_of(request.client).map(|zone| zone.replies[node.index()]));
-        let mut fate = self.replies.fate(node.index(), request.client.index(), now, link, 0);
-        if !self.draws.are_plain() {
-            self.draws.fate(now, End::Node(node), End::Client(request.client), &mut fate);
+        // The link numbers the replies, unless they travel in packets or through another node.
+        if !self.network.carries_packets && self.forwarding.is_none() {
+            let Some(fate) = self.fate_for_client(now, request.client, node, Direction::Reply) else { return };
+            let answer = Event::Answer { from: node, request, number: fate.number, outcome };
+            return fate.for_each_arrival(|at| _ = self.queue.push(at, answer));
         }
-        if self.cuts_client(request.client, node, Direction::Reply) {
-            return;
+
+        let count = self.reply_counts.entry((node, request.client)).or_insert(0);
+        *count += 1;
+        let number = *count;
+        if !self.forward(now, node, request, number, outcome) {
+            self.send_answer(now, node, request, Event::Answer { from: node, request, number, outcome });
         }
-        let number = fate.number;
-        fate.for_each_arrival(|at| _ = self.queue.push(at, Event::Answer { from: node, request, number, outcome }));
+    }
+
+    /// Sends a numbered reply from the node that the client has asked.
+    pub(super) fn send_answer(&mut self, now: Nanos, node: NodeId, request: RequestId, answer: Event) {
+        if self.network.carries_packets {
+            let (node, client) = (End::Node(node), End::Client(request.client));
+            let [replies, requests] = [self.stream(node, client), self.stream(client, node)];
+            self.streams.all[requests as usize].awaited.take_if(|awaited| *awaited == request);
+            self.write(now, replies, answer, REQUEST_SIZE, None);
+        } else if let Some(fate) = self.fate_for_client(now, request.client, node, Direction::Reply) {
+            fate.for_each_arrival(|at| _ = self.queue.push(at, answer));
+        }
     }
 
     /// Returns whether a partition cuts a link of a client, and marks it as effective.

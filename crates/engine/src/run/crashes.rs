@@ -1,5 +1,6 @@
 //! Crashes and restarts. A node stays down until all crashes that have hit it are over.
 
+use crate::faults::declared::Kind;
 use crate::faults::plan::{NodeFault, Remains, Window};
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
@@ -37,6 +38,8 @@ impl TimedTransport {
 
 impl TimedRun<'_> {
     pub fn crash_target(&mut self, node: NodeId, mut crash: PendingCrash) {
+        let is_kill = matches!(self.setup.faults[self.plan[crash.by].fault].kind, Kind::Kill(_));
+        self.transport.expect_outage(node, is_kill, self.cluster.is_up(node));
         if !self.cluster.is_up(node) {
             return self.crash_while_down(node, crash);
         }
@@ -130,6 +133,7 @@ impl TimedRun<'_> {
     pub fn start(&mut self, node: NodeId) {
         let corrupted = self.nodes.disk(node).is_corrupted();
         self.transport.outages[node.index()] = Outage::default();
+        self.transport.expect_outage(node, false, false);
         self.nodes.start(node, &mut self.cluster, &mut self.transport);
         self.blocks_until_started(node);
         self.deliver_damage(node);

@@ -42,6 +42,10 @@ impl TimedRun<'_> {
             | Event::Synced { .. }
             | Event::Request { .. }
             | Event::Answer { .. }
+            | Event::Forwarded { .. }
+            | Event::Relayed { .. }
+            | Event::Packet { .. }
+            | Event::StreamTimer { .. }
             | Event::RequestTimeout { .. }
             | Event::Wake { .. }
             | Event::Begin { .. }
@@ -74,7 +78,7 @@ impl TimedRun<'_> {
         };
         let period = liveness.map(|nodes| {
             let backlog = self.ask_oracle(|oracle| oracle.backlog(&nodes));
-            let calm = now.max(self.transport.delays_until);
+            let calm = now.max(self.transport.delays_until).max(self.connections_recover_at());
             let ready = self.transport.liveness.ready(calm, backlog.missing, backlog.unseen);
             StablePeriod { since: now, calm, ready, nodes, only_leader }
         });

@@ -34,6 +34,27 @@ pub(crate) enum Event {
         number: u64,
         outcome: Outcome<ReplyId>,
     },
+    /// A request arrives from the node that its client has asked.
+    Forwarded {
+        node: NodeId,
+        request: RequestId,
+        op: OpId,
+    },
+    /// The reply to it arrives at that node. The fields are those of the [`Event::Answer`].
+    Relayed {
+        from: NodeId,
+        request: RequestId,
+        number: u64,
+        outcome: Outcome<ReplyId>,
+    },
+    /// A packet of TCP arrives. `place` is its index in the list of packets.
+    Packet {
+        place: u32,
+    },
+    /// A timer of a TCP connection may have expired.
+    StreamTimer {
+        stream: u32,
+    },
     /// A client's request times out, unless the timeout was set again in the meantime.
     RequestTimeout {
         client: ClientId,

@@ -173,6 +173,10 @@ impl TimedRun<'_> {
                 }
             }
             Event::Answer { from, request, number, outcome } => self.on_answer(from, request, number, outcome),
+            Event::Forwarded { node, request, op } => self.on_forwarded(node, request, op),
+            Event::Relayed { from, request, number, outcome } => self.on_relayed(from, request, number, outcome),
+            Event::Packet { place } => self.on_packet(key, place),
+            Event::StreamTimer { stream } => self.on_stream_timer(stream),
             Event::RequestTimeout { client } => self.on_timeout_event(client, key),
             Event::Wake { request, attempt } => {
                 let action = self.of_clients(|clients| clients.woken(request, attempt, now));
@@ -210,7 +214,8 @@ impl TimedRun<'_> {
     #[inline(never)]
     fn arrive_slow(&mut self, envelope: &Envelope) {
         let Envelope { from, to, number, message } = *envelope;
-        let why = if self.transport.network.is_cut(from, to) {
+        // A message that TCP has brought is in the machine already.
+        let why = if !self.transport.network.carries_packets && self.transport.network.is_cut(from, to) {
             self.transport.network.traffic.cut += 1;
             self.nodes.discard(message);
             "the link is cut"

@@ -84,6 +84,7 @@ impl TimedRun<'_> {
         };
         summary.checked.extend(self.transport.liveness.counts());
         summary.counted.extend(self.disks_beyond_budget());
+        summary.counted.extend(self.counts_of_packets());
         self.machines.add_requirements(&mut summary.sometimes, self.setup.run_for);
         summary
     }

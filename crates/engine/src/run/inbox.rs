@@ -1,13 +1,14 @@
 //! Inboxes of paused and slow nodes, in which events wait.
 //!
 //! A paused node handles nothing until it resumes. A slow node handles one event at a time, and a step takes effect
-//! when its time is over. In both cases, the node sees the same events in the same order, only later.
+//! when its time is over. In both cases, the node sees the same events in the same order, only later. With
+//! `network.processing`, every node is slow for messages.
 
 use crate::cluster::nodes::Envelope;
 use crate::run::event::Event;
 use crate::run::queue::Key;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Nanos, NodeId, Purpose, Revision, Stream};
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Revision, Span, Stream};
 use std::collections::VecDeque;
 
 /// The inboxes of all nodes.
@@ -94,7 +95,7 @@ impl TimedRun<'_> {
         }
         let paused = self.transport.active_faults.paused(node);
         let slow = self.transport.active_faults.slow(node).map(|(by, _)| by);
-        let takes_time = slow.is_some() && !self.inboxes.rests_after_steps;
+        let takes_time = slow.is_some() && !self.inboxes.rests_after_steps || self.processing(&event).is_some();
         let inbox = &mut self.inboxes.nodes[node.index()];
         if paused.is_none() && !takes_time && !inbox.is_occupied(now) {
             self.take_place(key, event);
@@ -113,12 +114,17 @@ impl TimedRun<'_> {
         let node = match event {
             Event::Deliver(Envelope { from, to, .. }) => {
                 // A message on a cut or held link cannot arrive, so it does not wait in the inbox.
-                let lost =
-                    self.transport.network.would_cut(*from, *to) || self.transport.holds.holder(*from, *to).is_some();
+                let network = &self.transport.network;
+                let is_cut = network.would_cut(*from, *to) && !network.carries_packets;
+                let lost = is_cut || self.transport.holds.holder(*from, *to).is_some();
                 (!lost).then_some(*to)?
             }
             Event::Timer { node, .. } | Event::Request { node, .. } | Event::Synced { node, .. } => *node,
+            Event::Forwarded { node, .. } => *node,
+            Event::Relayed { from, request, .. } => self.transport.proxy_of(*request, *from)?,
             Event::Answer { .. }
+            | Event::Packet { .. }
+            | Event::StreamTimer { .. }
             | Event::RequestTimeout { .. }
             | Event::Wake { .. }
             | Event::Begin { .. }
@@ -138,8 +144,18 @@ impl TimedRun<'_> {
 
     /// Draws the time of a node's next step.
     fn step_time(&mut self, node: NodeId) -> Nanos {
-        let slow = self.transport.active_faults.slow(node);
-        slow.map_or(Nanos::ZERO, |(_, takes)| self.inboxes.nodes[node.index()].step_times.within(takes))
+        let slow = self.transport.active_faults.slow(node).map(|(_, takes)| takes);
+        let processing = self.inboxes.nodes[node.index()].waiting.front().and_then(|(_, next)| self.processing(next));
+
+        let step_times = &mut self.inboxes.nodes[node.index()].step_times;
+        slow.into_iter().chain(processing).fold(Nanos::ZERO, |sum, takes| sum + step_times.within(takes))
+    }
+
+    /// Returns the time that every node takes for an event.
+    fn processing(&self, event: &Event) -> Option<Span> {
+        use Event::{Deliver, Forwarded, Relayed, Request};
+        let is_message = matches!(event, Deliver(_) | Request { .. } | Forwarded { .. } | Relayed { .. });
+        self.setup.delivery.processing.filter(|_| is_message)
     }
 
     /// Lets a slow node of an earlier release rest after a step.

@@ -4,7 +4,7 @@ use crate::cluster::clocks::Wrong;
 use crate::faults::active::ActiveFault;
 use crate::faults::declared::{Clock, ClockChange, Kind};
 use crate::faults::frozen::frozen;
-use crate::faults::plan::{Action, NodeFault, Planned, Window};
+use crate::faults::plan::{Action, NodeFault, Planned, Remains, Window};
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
@@ -22,6 +22,12 @@ impl TimedRun<'_> {
             self.targets.wait(planned);
             return self.transport.awaiting_leader.push(planned);
         };
+
+        // A node without processes ends as in a crash. Only its connections show the difference.
+        let is_kill = self.plan[planned].action == Action::Node(NodeFault::Killed);
+        if is_kill && self.transport.network.carries_packets && !self.machines.have_processes {
+            self.plan[planned].action = Action::Crash { inside: None, again: None, remains: Remains::Nothing };
+        }
 
         let Planned { fault, length, .. } = self.plan[planned];
         let mut action = self.plan[planned].action.clone();

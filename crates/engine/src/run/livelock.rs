@@ -97,11 +97,16 @@ fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
         }
         Event::Request { .. }
         | Event::Answer { .. }
+        | Event::Forwarded { .. }
+        | Event::Relayed { .. }
         | Event::RequestTimeout { .. }
         | Event::Wake { .. }
         | Event::Begin { .. }
         | Event::Arrival => (Busy::Client, String::new()),
+        // A packet can bring a message, so it is no sign of a node that keeps itself busy.
+        Event::Packet { .. } => (Busy::Client, String::new()),
         Event::PollInbox { .. }
+        | Event::StreamTimer { .. }
         | Event::Ahead { .. }
         | Event::Fault { .. }
         | Event::Swizzle { .. }

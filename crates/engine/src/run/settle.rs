@@ -81,6 +81,7 @@ impl TimedRun<'_> {
         let survivors = self.without_half_connected(&healed);
         self.survivors = Some(survivors.as_slice().into());
         self.heal_links(&healed);
+        self.heal_connections();
         self.transport.awaiting_leader.clear();
         let resting = self.clients.end_faults(began, &survivors);
         self.clients.block(false, began);

@@ -3,10 +3,11 @@
 use crate::config::{DiskConfig, WorkloadConfig};
 use crate::faults::declared::Fault;
 use crate::faults::survivors::Survivors;
+use crate::network::latency;
 use crate::network::model::{ClientZone, NetworkModel};
 use crate::observe::liveness::LivenessBounds;
 use crate::overrides::{Draw, Draws, Redraw};
-use splitbrain_core::node::{Choices, FinalReads, Nanos, Need, NodeId, Purpose, SortedMap, Stream};
+use splitbrain_core::node::{Choices, FinalReads, Nanos, Need, NodeId, Purpose, SortedMap, Span, Stream};
 use splitbrain_core::spec::pattern::Pattern;
 
 /// All inputs of a timed run except the protocol's configuration.
@@ -18,8 +19,12 @@ pub struct Setup {
     pub network: NetworkModel,
     /// The links of each entry of `workload.zones`.
     pub client_zones: Vec<ClientZone>,
+    /// How messages travel on these links.
+    pub delivery: Delivery,
     /// The properties of every disk.
     pub disk: DiskConfig,
+    /// The distribution of syncs between the ends of `disk.sync`, if it is not uniform.
+    pub measured_sync: Option<latency::Draw>,
     /// The declared faults, in the scenario's order.
     pub faults: Vec<Fault>,
     /// The behavior of the clients.
@@ -69,6 +74,19 @@ pub struct Setup {
     pub record: bool,
     /// Whether every handler runs a second time, on a copy of its node, to find hidden state.
     pub twins: bool,
+}
+
+/// The keys of `network` that are the same for all links.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Delivery {
+    /// Whether the engine puts messages into TCP connections.
+    pub is_tcp: bool,
+    /// `network.user_timeout`.
+    pub user_timeout: Option<Nanos>,
+    /// `network.forward`.
+    pub forwards: bool,
+    /// `network.processing`.
+    pub processing: Option<Span>,
 }
 
 impl Setup {

@@ -18,7 +18,11 @@ impl TimedTransport {
     pub(super) fn begin_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32) {
         let slow = self.active_faults.slow_sync(node);
         let disk = &mut self.disks[node.index()];
-        let mut takes = disk.within(slow.map_or(self.sync, |(_, slow)| slow));
+        let mut takes = match (slow, &self.measured_sync) {
+            (Some((_, slow)), _) => disk.within(slow),
+            (None, Some(measured)) => measured.draw(disk.next_word()),
+            (None, None) => disk.within(self.sync),
+        };
         if !self.draws.are_plain() {
             takes = self.draws.sync(now, (node, disk.drawn()), takes);
         }

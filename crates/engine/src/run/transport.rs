@@ -7,10 +7,12 @@ use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, Timer, TimerId};
 use crate::cluster::timers::{Popped, TimerSeed, Timers};
 use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::faults::active::ActiveFaults;
+use crate::faults::declared::{Fault, Kind};
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::NodeFault;
 use crate::network::client_cuts::ClientCuts;
 use crate::network::held::Holds;
+use crate::network::latency;
 use crate::network::links::Links;
 use crate::network::model::ClientZone;
 use crate::network::state::Network;
@@ -20,10 +22,13 @@ use crate::observe::trace::Sent;
 use crate::overrides::{Draw, Draws};
 use crate::run::crashes::Outage;
 use crate::run::event::{Event, PendingCrash};
+use crate::run::forwarding::Forwarding;
 use crate::run::queue::{Key, Queue};
-use crate::run::setup::Setup;
+use crate::run::setup::{Delivery, Setup};
+use crate::run::streams::Streams;
 use crate::run::syncs::Blocked;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::outline::Outline;
 use std::fmt::Debug;
@@ -33,6 +38,12 @@ pub(crate) struct TimedTransport {
     pub network: Network,
     pub(super) requests: Links,
     pub(super) replies: Links,
+    pub(super) streams: Streams,
+    pub(super) forwarding: Option<Forwarding>,
+    /// Whether all clients have the same links, on which each request and reply is one message.
+    pub(super) are_clients_alike: bool,
+    /// Otherwise, the number of replies from each node to each client.
+    pub(super) reply_counts: Lookup<(NodeId, ClientId), u64>,
     pub client_cuts: ClientCuts,
     pub client_zones: Vec<ClientZone>,
     /// The requests whose results nodes have sent, in this order.
@@ -42,6 +53,7 @@ pub(crate) struct TimedTransport {
     pub timers: Vec<Timers>,
     timer_seed: TimerSeed,
     pub(super) sync: Span,
+    pub(super) measured_sync: Option<latency::Draw>,
     pub(super) disks: Vec<Stream>,
     /// The draws about timers, syncs, requests and replies.
     pub draws: Draws,
@@ -85,9 +97,16 @@ impl TimedTransport {
         let Setup { network, nodes, seed, .. } = setup;
         let (nodes, seed, sync) = (*nodes, *seed, setup.disk.sync);
         let (count, askers) = (nodes as usize, clients as usize + guests);
+        let Delivery { is_tcp, user_timeout, forwards, processing } = setup.delivery;
+        let selects = |fault: &Fault| matches!(&fault.kind, Kind::Degrade(degrade) if !degrade.messages.is_empty());
+        let streams = || Streams::new(nodes, user_timeout, setup.faults.iter().any(selects));
         TimedTransport {
             queue: Queue::default(),
-            network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network)),
+            network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network), is_tcp),
+            streams: is_tcp.then(streams).unwrap_or_default(),
+            forwarding: forwards.then(|| Forwarding::new(count, askers, seed)),
+            are_clients_alike: setup.client_zones.is_empty() && !is_tcp && !forwards,
+            reply_counts: Lookup::new(),
             requests: Links::new(seed, Purpose::Request, askers, count),
             replies: Links::new(seed, Purpose::Answer, count, askers),
             client_cuts: ClientCuts::default(),
@@ -97,6 +116,7 @@ impl TimedTransport {
             timers: (0..nodes).map(|_| Timers::default()).collect(),
             timer_seed: TimerSeed { seed, salts: Vec::new() },
             sync,
+            measured_sync: setup.measured_sync.clone(),
             disks: (0..nodes).map(|n| Stream::new(seed, Purpose::Disk, u64::from(n))).collect(),
             draws: setup.draws(Draw::is_of_transport),
             leads: vec![0; count],
@@ -120,7 +140,7 @@ impl TimedTransport {
             effective: Vec::new(),
             crashed_nodes: Vec::new(),
             holds: Holds::default(),
-            active_faults: ActiveFaults::default(),
+            active_faults: ActiveFaults::new(processing.is_some()),
             clocks: vec![Wrong::NOTHING; count],
             blocked: vec![None; count],
             lying_syncs: vec![None; count],
@@ -165,6 +185,9 @@ impl TimedTransport {
     /// Sends a message with any possible fate.
     #[inline(never)]
     fn send_slow(&mut self, now: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
+        if self.network.carries_packets && from != to {
+            return self.send_in_stream(now, from, to, id, message);
+        }
         let size = if self.network.sizes_count { message.size() } else { 0 };
         if self.network.is_changed() {
             self.network.select(message);
@@ -185,6 +208,7 @@ impl TimedTransport {
         self.network.rekey(salt);
         self.requests.rekey(salt);
         self.replies.rekey(salt);
+        self.forwarding.iter_mut().for_each(|forwarding| forwarding.links.rekey(salt));
         self.disks.iter_mut().for_each(|disk| disk.rekey(salt));
         self.timers.iter_mut().for_each(Timers::rekey);
     }
@@ -342,6 +366,8 @@ impl Transport for TimedTransport {
             self.effective.extend(self.lying_syncs[node.index()].take());
         }
         self.timers[node.index()].cancel_all();
+        self.disconnect(now, node);
+        self.forwarding.iter_mut().for_each(|forwarding| forwarding.on_crashed(node));
         self.disturbed = true;
         self.leads_no_more(node, now);
         self.group_leaders.crashed(node);

@@ -6,10 +6,12 @@ use crate::charted::dot::Plot;
 use crate::charted::population::Population;
 use crate::table::{count, number};
 use serde_json::{Value, json};
-use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_core::node::Chance;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_experiment::{ChartKind, Experiment, LoadInWords, Point, Sample, Statistic, may_differ, setting};
+use splitbrain_experiment::{
+    ChartKind, Experiment, LoadInWords, Metric, Point, Sample, Statistic, may_differ, setting,
+};
 use splitbrain_scenario::ScenarioFile;
 use std::collections::BTreeSet;
 
@@ -74,7 +76,7 @@ fn sample(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
 const TOTAL: &str = "total";
 const WORST: &str = "worst";
 
-fn statistic(plot: &Plot<'_>) -> &'static str {
+pub(super) fn statistic(plot: &Plot<'_>) -> &'static str {
     let is_amount = |sample: &Sample| matches!(sample, Sample::Amount(_) | Sample::AtLeast(_));
     match plot.experiment.file.statistic() {
         _ if plot.measured.latencies.iter().any(|runs| !runs.is_empty()) => "all requests",
@@ -123,7 +125,12 @@ fn disturbances(experiment: &Experiment) -> Vec<String> {
 
     let scenarios: Vec<&ScenarioFile> = experiment.points.iter().map(|point| &point.ready.scenario().file).collect();
     parts.extend(losses(&scenarios));
-    for key in ["corruption", "duplication", "straggle", "replay", "bandwidth"] {
+    let have_tcp = experiment.points.iter().map(|point| point.ready.scenario().file.has_tcp(&point.ready.harness()));
+    let have_tcp = Vec::from_iter(have_tcp);
+    if !losses(&scenarios).is_empty() || have_tcp.contains(&true) {
+        parts.push(transport(&have_tcp).to_owned());
+    }
+    for key in ["corruption", "duplication", "straggle", "replay", "bandwidth", "processing"] {
         match settings(experiment, &format!("/network/{key}")).as_slice() {
             [] => {}
             [only] if only.parse() == Ok(0.0) => {}
@@ -133,9 +140,15 @@ fn disturbances(experiment: &Experiment) -> Vec<String> {
     }
 
     if let [sync] = settings(experiment, "/disk/sync").as_slice()
-        && scenarios[0].disk.sync.max > Nanos::ZERO
+        && !scenarios[0].disk.sync.is_instant()
     {
         parts.push(format!("disk sync {sync}"));
+    }
+
+    let has_throughput = experiment.plots().any(|plot| plot.file.metric == Metric::Throughput {});
+    let is_free = |file: &&ScenarioFile| file.network.processing.is_none() && file.network.bandwidth.is_none();
+    if has_throughput && scenarios.iter().all(is_free) {
+        parts.push("a message costs a node no time: see `network.processing`".to_owned());
     }
 
     let mut overrides = scenarios.iter().flat_map(|file| &file.network.overrides);
@@ -266,6 +279,15 @@ fn sizes_by_series(experiment: &Experiment) -> Option<String> {
     experiment.by_series().map(size).collect::<Option<Vec<_>>>().map(some_of)
 }
 
+/// Says what a loss hits in some scenarios.
+pub fn transport(have_tcp: &[bool]) -> &'static str {
+    match (have_tcp.contains(&false), have_tcp.contains(&true)) {
+        (true, true) => "loss hits packets under TCP, and otherwise whole messages",
+        (false, true) => "over TCP, so loss hits packets",
+        (_, false) => "no TCP, so loss hits whole messages",
+    }
+}
+
 /// Says which links lose messages, and how many.
 pub fn losses(scenarios: &[&ScenarioFile]) -> Vec<String> {
     let (mut everywhere, mut between_nodes, mut on_some) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
@@ -307,6 +329,7 @@ fn words(value: &Value) -> String {
             let all: Vec<String> = all.iter().map(words).collect();
             all.join(if all.len() == 2 && all[0].starts_with(char::is_numeric) { " to " } else { ", " })
         }
+        Value::Object(all) if all.contains_key("histogram") => "from a histogram".to_owned(),
         Value::Object(all) => {
             all.iter().map(|(key, one)| format!("{key} {}", words(one))).collect::<Vec<_>>().join(", ")
         }

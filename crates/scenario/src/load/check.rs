@@ -1,6 +1,6 @@
 //! The checks of a scenario that do not depend on its protocol.
 
-use crate::{Problem, RunConfig, ScenarioFile};
+use crate::{Problem, RunConfig, ScenarioFile, SyncTime};
 use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::Shape;
@@ -25,6 +25,11 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
     }
     if file.expect.holds.is_empty() {
         bad("expect.holds", "the list is empty, so nothing would be checked: use `all` for every invariant".to_owned());
+    }
+    if let SyncTime::Drawn(delay) = &file.disk.sync
+        && let Err(problem) = crate::network::check_latency(delay, "disk.sync")
+    {
+        bad(&problem.key, problem.message);
     }
     let Some(schedule) = &file.schedule else {
         if file.lenient {

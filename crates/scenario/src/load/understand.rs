@@ -5,7 +5,7 @@ use crate::load::{ReadError, read};
 use crate::resolve::faults::{Cluster, Neighbours, is_nested, read_fault, zones};
 use crate::resolve::{PendingFault, Unresolved};
 use crate::syntax::{Object, move_into, values};
-use crate::{Problem, ProblemKind, ScenarioFile, apply_value};
+use crate::{Expectations, Problem, ProblemKind, ScenarioFile, apply_value};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, NodeId, NodeRole, SortedSet};
@@ -38,6 +38,7 @@ pub(super) fn understand(document: Value) -> Parsed {
     parts.set_strays_aside();
     let faults = parts.faults(&zones);
 
+    let limits = parts.keys.get_mut("expect").map(Expectations::take_limits).unwrap_or_default();
     let said = Value::Object(parts.keys.clone());
     let mut file = ScenarioFile {
         schema: parts.part("$schema"),
@@ -59,7 +60,7 @@ pub(super) fn understand(document: Value) -> Parsed {
         seed: parts.part("seed"),
         seeds: parts.part("seeds"),
         swarm: parts.part("swarm"),
-        expect: parts.part("expect"),
+        expect: Expectations { fixed: parts.part("expect"), limits },
     };
     if parts.problems.is_empty() {
         lists_for_objects(&said, &json!(file), &mut String::new(), &mut parts.problems);

@@ -4,9 +4,10 @@
 //! operations on several keys. So do the variants of a swarm or a hunt, which state all their keys.
 
 use super::members::changes_members;
-use crate::{Scenario, ScenarioFile};
-use splitbrain_core::node::SortedSet;
+use crate::open_load::obstacle;
+use crate::{Scenario, ScenarioFile, USUAL_DEADLINE, USUAL_RATE};
 use splitbrain_core::node::workload::PlainWorkload;
+use splitbrain_core::node::{Harness, SortedSet};
 use splitbrain_engine::config::WorkloadConfig;
 
 impl ScenarioFile {
@@ -50,6 +51,17 @@ impl Scenario {
     /// Returns whether a fault changes the members.
     pub fn changes_members(&self) -> bool {
         self.file.faults.iter().any(changes_members)
+    }
+}
+
+/// Gives a limit such as `availability-at-least` the open load of a chart, unless the scenario has its own clients.
+pub(crate) fn add_open_load(scenario: &mut Scenario, harness: &Harness) {
+    let is_needed = crate::limits::metrics(&scenario.file).any(|(_, metric)| metric.is_about_waiting());
+    let has_clients = ["clients", "think", "operations"].iter().any(|key| scenario.states(&format!("workload.{key}")));
+    if is_needed && !has_clients && !scenario.file.workload.is_open() && obstacle(&scenario.file, harness).is_none() {
+        let deadline =
+            if scenario.states("workload.deadline") { scenario.file.workload.deadline } else { USUAL_DEADLINE };
+        scenario.file.open_load(USUAL_RATE, deadline);
     }
 }
 

@@ -22,6 +22,7 @@ const PATHS: &[(&[&str], &str)] = &[
     (&["latency", "network.delay"], "network.latency"),
     (&["duplication", "network.duplicate"], "network.duplication"),
     (&["bandwidth"], "network.bandwidth"),
+    (&["transport"], "network.transport"),
     (&["zones", "regions", "datacenters", "network.regions", "network.datacenters"], "network.zones"),
     (&["network.links"], "network.overrides"),
     (&["network.drop", "network.drop_rate", "network.loss_rate"], "network.loss"),

@@ -3,8 +3,8 @@
 
 use super::aliases::rename_link_keys;
 use super::{Object, items, move_into, rename};
-use crate::Problem;
 use crate::load::read;
+use crate::{Problem, measured};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
 use splitbrain_engine::config::WorkloadConfig;
@@ -22,6 +22,7 @@ pub(crate) fn expand(keys: &mut Object, problems: &mut Vec<Problem>) {
         expand_workload(workload);
     }
 
+    keys.get_mut("disk").and_then(|disk| disk.get_mut("sync")).into_iter().for_each(measured::expand);
     problems.extend(expand_loss(keys).err());
     if let Some(network) = keys.get_mut("network") {
         network.as_object_mut().into_iter().for_each(join_latency);
@@ -93,6 +94,7 @@ fn expand_links(network: &mut Value) {
     network.as_object_mut().into_iter().for_each(rename_link_keys);
 
     let Some(latency) = network.get_mut("latency") else { return };
+    measured::expand(latency);
     let written = match latency.as_object().map(Object::len) {
         Some(2) => json!([latency["min"], latency["max"]]),
         Some(_) => return,

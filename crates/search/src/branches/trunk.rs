@@ -55,7 +55,7 @@ impl Trunk {
         let mut file = self.scenario.file.clone();
         let own_faults = file.faults.len();
         for Change { at, mut faults, draw, seed, .. } in changes.iter().cloned() {
-            file.expect = self.of_branches.clone();
+            file.expect = self.of_branches.clone().into();
 
             // Of two overlapping losses the higher one applies, so a new rate must end the former one.
             if faults.iter().any(|fault| loss_of(fault).is_some()) {
@@ -88,7 +88,7 @@ impl Trunk {
     /// Returns the faults of a plan, if it fits the cluster.
     pub fn faults_of(&self, plan: &str) -> Option<Vec<Fault>> {
         let mut file = ScenarioFile { faults: Vec::new(), plan: Some(plan.to_owned()), ..self.scenario.file.clone() };
-        file.expect = self.of_branches.clone();
+        file.expect = self.of_branches.clone().into();
         Some(self.prepare(&file).ok()?.scenario().file.faults.clone())
     }
 
@@ -115,7 +115,7 @@ fn with_loss_ended(fault: Fault, now: Nanos) -> Option<Fault> {
 /// Checks that a further fault would change nothing in a run before its own start.
 pub(crate) fn keeps_past(fault: &Fault, file: &ScenarioFile) -> Result<(), &'static str> {
     // A fault of disks turns every sync of the run into a step.
-    let syncs_are_steps = file.disk.sync.max > Nanos::ZERO || file.faults.iter().any(|own| own.kind.is_on_disks());
+    let syncs_are_steps = !file.disk.sync.is_instant() || file.faults.iter().any(|own| own.kind.is_on_disks());
     if fault.kind.is_on_disks() && !syncs_are_steps {
         return Err("a fault of disks would change the past, because syncs take no time: set `disk.sync`");
     }

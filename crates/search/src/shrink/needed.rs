@@ -1,7 +1,7 @@
 //! Shows that a simplified scenario needs each of its parts.
 
 use crate::shrink::settings::{Failure, Load, other_seeds, same_failures};
-use splitbrain_engine::config::{DiskConfig, NetworkConfig};
+use splitbrain_engine::config::NetworkConfig;
 use splitbrain_scenario::ScenarioFile;
 
 /// A part of a scenario, and what happens without it.
@@ -46,7 +46,7 @@ fn without_each(file: &ScenarioFile, keeps_config: bool) -> Vec<(String, Scenari
         without("all operations of clients".to_owned(), &|rest| rest.workload.operations = 0);
     }
     without("the settings of the network".to_owned(), &|rest| rest.network = NetworkConfig::default());
-    without("the settings of the disks".to_owned(), &|rest| rest.disk = DiskConfig::default());
+    without("the settings of the disks".to_owned(), &|rest| rest.disk = Default::default());
     for key in file.config.keys().filter(|_| !keeps_config) {
         without(format!("config.{key}"), &|rest| _ = rest.config.remove(key));
     }

@@ -3,8 +3,8 @@
 use crate::shrink::Reason;
 use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Nanos, Span};
-use splitbrain_engine::config::{DiskConfig, NetworkConfig};
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::config::NetworkConfig;
 use splitbrain_engine::faults::declared::{Crash, Fault, Kind, RestartDisk};
 use splitbrain_engine::observe::summary::BEYOND_BUDGET;
 use splitbrain_scenario::{Runnable, ScenarioFile, Seed};
@@ -287,8 +287,8 @@ fn network(failure: &Failure) -> Vec<ScenarioFile> {
 }
 
 fn disk(failure: &Failure) -> Vec<ScenarioFile> {
-    let mut all = variants(failure, [()], |file, ()| file.disk = DiskConfig::default());
-    all.extend(variants(failure, [()], |file, ()| file.disk.sync = Span::from(Nanos::ZERO)));
+    let mut all = variants(failure, [()], |file, ()| file.disk = Default::default());
+    all.extend(variants(failure, [()], |file, ()| file.disk.sync = Default::default()));
     all
 }
 

@@ -6,7 +6,7 @@
 use crate::shrink::settings::{Failure, Load, first_failure};
 use rayon::prelude::*;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap, SortedSet};
-use splitbrain_engine::config::{DiskConfig, NetworkConfig};
+use splitbrain_engine::config::NetworkConfig;
 use splitbrain_engine::faults::declared::{Fault, Kind, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_scenario::{ScenarioFile, Seed};
@@ -69,7 +69,7 @@ pub fn shrink_timed(
         shrinker.remove(|file| Some(&mut file.faults));
         shrinker.change(|file| *file = losing_all(file.clone()));
         shrinker.change(|file| file.network = NetworkConfig::default());
-        shrinker.change(|file| file.disk = DiskConfig::default());
+        shrinker.change(|file| file.disk = Default::default());
         if shrinker.best.file == before {
             break;
         }

@@ -79,11 +79,13 @@ impl Clients {
         ClientAction::Ask(client.asks)
     }
 
-    /// Handles a reply. `number` is its position among all replies from the node `from` to this client.
+    /// Handles a reply that comes from the node `from`. The node `author` has made it, and `number` is its position
+    /// among all replies of that node to this client.
     pub fn answered(
         &mut self,
         request: RequestId,
-        (from, number): (NodeId, u64),
+        from: NodeId,
+        (author, number): (NodeId, u64),
         outcome: Outcome<ReplyId>,
         now: Nanos,
     ) -> ClientAction {
@@ -97,7 +99,8 @@ impl Clients {
         match outcome {
             Outcome::Done(reply) => {
                 if let Some(log) = &mut self.log {
-                    log.push(TraceEvent::Answered { request, from, number, reply: self.operations.reply_text(reply) });
+                    let reply = self.operations.reply_text(reply);
+                    log.push(TraceEvent::Answered { request, from: author, number, reply });
                 }
                 self.end(request.client, Stage::Ok(reply), now)
             }

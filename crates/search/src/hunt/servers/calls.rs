@@ -91,7 +91,7 @@ impl<'a> Calls<'a> {
             .collect();
 
         // A sync may have to wait for another one.
-        let sync_max = drawn.scenario().file.disk.sync.max * 2;
+        let sync_max = drawn.scenario().file.disk.sync.span().max * 2;
         let (all, landmarks) = (&places.calls[..], &places.landmarks[..]);
         let mut calls =
             Calls { all, landmarks, operations, first_answer, all_writes, stakes, writes: writes.len(), end, sync_max };

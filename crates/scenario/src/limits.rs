@@ -1,0 +1,172 @@
+//! Limits on metrics in the section `expect`, such as `availability-at-least: 99%`.
+
+mod expectations;
+
+pub use expectations::Expectations;
+
+use crate::metric::Metric;
+use crate::{AnyRun, Finished, Prepared, Problem, ScenarioFile, Verdict, VerdictKind};
+use serde_json::Value;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::measure::{MeasureInfo, Sample, Unit};
+use splitbrain_engine::observe::summary::Ending;
+use std::cmp::Ordering;
+
+/// A limit has twelve decimals, so that no float decides.
+const DECIMALS: usize = 12;
+const ONE: u128 = 10_u128.pow(DECIMALS as u32);
+
+pub(crate) struct Limit {
+    key: String,
+    pub metric: Metric,
+    /// The side of the limit on which a value breaks it.
+    breaks: Ordering,
+    /// In parts of [`ONE`]. A time is in nanoseconds.
+    value: u128,
+    written: String,
+}
+
+/// Returns the name of the metric in a key, and the side on which a value breaks its limit.
+fn split_key(key: &str) -> Option<(&str, Ordering)> {
+    let at_least = key.strip_suffix("-at-least").map(|name| (name, Ordering::Less));
+    at_least.or_else(|| Some((key.strip_suffix("-at-most")?, Ordering::Greater)))
+}
+
+/// Iterates over the keys whose limit has a valid name, with its metric. Those of a family are not looked up yet.
+pub(crate) fn metrics(file: &ScenarioFile) -> impl Iterator<Item = (&String, Metric)> {
+    file.expect.limits.keys().filter_map(|key| Some((key, split_key(key)?.0.parse().ok()?)))
+}
+
+/// Reads the limits of a scenario whose family has these measures.
+pub(crate) fn parse(file: &ScenarioFile, measures: &[MeasureInfo], found: &mut Vec<Problem>) -> Vec<Limit> {
+    let mut limits = Vec::new();
+    for (key, written) in &file.expect.limits {
+        match Limit::parse(key, written, file, measures) {
+            Ok(limit) => limits.push(limit),
+            Err(why) => found.push(Problem::at(format!("expect.{key}"), why)),
+        }
+    }
+    limits
+}
+
+impl Limit {
+    fn parse(key: &str, written: &Value, file: &ScenarioFile, measures: &[MeasureInfo]) -> Result<Limit, String> {
+        let (name, breaks) = split_key(key).expect("only such keys are set apart");
+        let mut metric: Metric = name.parse()?;
+        if let Metric::OfFamily(family) = &mut metric {
+            family.resolve(measures)?;
+        }
+
+        if file.schedule.is_some() {
+            return Err("cannot be combined with `schedule`, in which no time passes".to_owned());
+        }
+        if metric.finds_maximum() {
+            return Err(format!("`{name}` compares several scenarios: expected a metric of one run"));
+        }
+        if metric.has_deadline() && !file.workload.is_open() {
+            let line = r#""workload": { "rate": 20, "deadline": "1s" }"#;
+            return Err(format!("`{name}` needs an open load, because clients that wait hide an outage: write {line}"));
+        }
+
+        let text = match written {
+            Value::String(text) => text.trim().to_owned(),
+            Value::Number(number) if number.is_f64() => format!("{}", number.as_f64().unwrap_or_default()),
+            other => other.to_string(),
+        };
+        let share = || match text.strip_suffix('%') {
+            Some(percent) => Some(decimal(percent.trim_end())? / 100),
+            None => decimal(&text),
+        };
+        let (value, expected) = match metric.unit() {
+            Unit::Time => (text.parse().ok().map(|Nanos(time)| u128::from(time) * ONE), "a time such as `100ms`"),
+            Unit::Share => (share().filter(|share| *share <= ONE), "a share from 0 to 1, or from `0%` to `100%`"),
+            Unit::Number => (decimal(&text), "a number of at least 0"),
+        };
+        let value = value.ok_or_else(|| format!("found {written}, expected {expected}"))?;
+
+        let is_whole_range = if breaks.is_lt() { value == 0 } else { value == ONE && metric.unit() == Unit::Share };
+        if is_whole_range {
+            return Err(format!("{text} is met by every run: expected a limit that a run can break"));
+        }
+        Ok(Limit { key: key.to_owned(), metric, breaks, value, written: text })
+    }
+
+    /// Returns the verdict on a sample, unless it keeps the limit.
+    fn judge(&self, sample: Sample) -> Option<(VerdictKind, String)> {
+        let Limit { key, metric, written, .. } = self;
+        let (part, whole) = match sample {
+            Sample::Outcome(is_so) => (is_so.into(), 1),
+            Sample::Amount(amount) | Sample::AtLeast(amount) => (amount, 1),
+            Sample::Share(part, whole) | Sample::Ratio(part, whole) if whole > 0 => (part, whole),
+            _ => return Some((VerdictKind::Vacuous, format!("`{key}` has nothing to measure. {}", metric.needs()))),
+        };
+
+        // The sample of a deviation is its square.
+        let limit = if metric.is_root() { self.value.saturating_mul(self.value) / ONE } else { self.value };
+        let side = (u128::from(part) * ONE).cmp(&limit.saturating_mul(whole.into()));
+
+        // The true value of a lower bound may lie on any side of a limit above it.
+        let is_open = matches!(sample, Sample::AtLeast(_));
+        let found = format!("{}{}", if is_open { "at least " } else { "" }, self.in_words(part, whole));
+        let side_in_words = if self.breaks.is_lt() { "at least" } else { "at most" };
+        let sentence = format!("expected {} {side_in_words} {written}, found {found}", metric.title());
+        match side {
+            Ordering::Less | Ordering::Equal if is_open && (self.breaks.is_gt() || side.is_lt()) => {
+                Some((VerdictKind::Undecided, sentence))
+            }
+            side => (side == self.breaks).then_some((VerdictKind::Unmet, sentence)),
+        }
+    }
+
+    fn in_words(&self, part: u64, whole: u64) -> String {
+        let value = part as f64 / whole as f64;
+        let value = if self.metric.is_root() { value.sqrt() } else { value };
+        let digits = |value: f64| format!("{value:.4}").trim_end_matches('0').trim_end_matches('.').to_owned();
+        match self.metric.unit() {
+            Unit::Time => Nanos(part / whole).rounded().to_string(),
+            Unit::Share => format!("{} %", digits(100.0 * value)),
+            Unit::Number => digits(value),
+        }
+    }
+}
+
+/// Reads a number without a sign, in parts of [`ONE`].
+fn decimal(text: &str) -> Option<u128> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let digits = format!("{whole}{:0<DECIMALS$}", fraction.get(..DECIMALS).unwrap_or(fraction));
+    (!text.is_empty() && text != "." && digits.bytes().all(|it| it.is_ascii_digit())).then(|| digits.parse().ok())?
+}
+
+impl Prepared {
+    /// Compares a run that has ended well with the limits on metrics.
+    pub(crate) fn with_limits(&self, run: AnyRun) -> AnyRun {
+        if self.limits.is_empty() || run.summary.ending != Ending::Completed {
+            return run;
+        }
+        let AnyRun { verdict, summary, history, recording, observations } = run;
+        let (lines, operations, measured, twice) = Default::default();
+        let mut run =
+            Finished { verdict, summary, history: lines, recording, operations, measured, twice, observations };
+
+        let (file, mut missed) = (&self.scenario.file, Vec::new());
+        for limit in &self.limits {
+            if let Metric::OfFamily(family) = &limit.metric {
+                let place = self.protocol().measures().iter().position(|measure| measure.name == family.name());
+                run.measured = place.map(|place| match history.sample(place, &family.arguments(file.nodes)) {
+                    Sample::Nothing => run.observations.story.sample(place),
+                    sample => sample,
+                });
+            }
+            missed.extend(limit.judge(limit.metric.sample_from(&run, file, Nanos::ZERO)));
+        }
+
+        let Finished { mut verdict, summary, recording, observations, .. } = run;
+        if let Some(kind) = missed.iter().map(|(kind, _)| *kind).max_by_key(|kind| kind.badness()) {
+            if kind.badness() > verdict.kind.badness() {
+                verdict = Verdict { kind, reasons: Vec::new(), unmet: (kind == VerdictKind::Unmet).then_some("limit") };
+            }
+            verdict.reasons.extend(missed.into_iter().map(|(_, why)| why));
+        }
+        AnyRun { verdict, summary, history, recording, observations }
+    }
+}

@@ -1,0 +1,154 @@
+//! One histogram in the text format of Prometheus. Its quantiles are those of `histogram_quantile`.
+
+use splitbrain_core::compact::CompactSort;
+
+const EXAMPLE: &str = r#"`fsync_seconds_bucket{le="0.002"} 120`"#;
+
+/// The endings of the names of metrics, and their nanoseconds.
+const UNITS: [(&str, f64); 6] = [
+    ("_seconds", 1e9),
+    ("_milliseconds", 1e6),
+    ("_ms", 1e6),
+    ("_microseconds", 1e3),
+    ("_us", 1e3),
+    ("_nanoseconds", 1.0),
+];
+
+#[derive(Clone, Copy)]
+struct Bucket {
+    /// Its line, from 1.
+    line: usize,
+    /// The upper bound, and the number of observations up to it.
+    le: f64,
+    count: f64,
+}
+
+/// A line with a value.
+struct Sample<'t> {
+    name: &'t str,
+    /// Without `le`, each as `name="value"`.
+    labels: Vec<&'t str>,
+    le: Option<&'t str>,
+    value: f64,
+}
+
+pub(crate) struct Histogram {
+    /// In ascending order, with bounds in nanoseconds. The last bound is infinite.
+    buckets: Vec<Bucket>,
+}
+
+impl Histogram {
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let (mut buckets, mut total, mut series) = (Vec::new(), None, None);
+        for (line, text) in
+            (1..).zip(text.lines().map(str::trim)).filter(|(_, it)| !it.is_empty() && !it.starts_with('#'))
+        {
+            let wrong = |why: String| format!("line {line}: {why}");
+            let unreadable = || wrong(format!("found `{text}`, expected a line such as {EXAMPLE}"));
+            let Sample { name, labels, le, value } = Sample::parse(text).ok_or_else(unreadable)?;
+            let (metric, part) = name.rsplit_once('_').ok_or_else(unreadable)?;
+
+            if *series.get_or_insert_with(|| (metric, labels.clone())) != (metric, labels) {
+                return Err(wrong(
+                    "found a second histogram, expected the lines of one metric with one set of labels".into(),
+                ));
+            }
+            match (part, le.and_then(|le| le.parse::<f64>().ok()).filter(|le| *le >= 0.0)) {
+                ("bucket", Some(le)) => buckets.push(Bucket { line, le, count: value }),
+                ("count", _) => total = Some(value),
+                ("sum" | "created", _) => {}
+                _ => return Err(unreadable()),
+            }
+        }
+
+        buckets.compact_sort_by(|one, other| one.le.total_cmp(&other.le));
+        check_counts(&buckets, total)?;
+
+        let scale = nanos_in_unit(series.map_or("", |(metric, _)| metric))?;
+        buckets.iter_mut().for_each(|bucket| bucket.le *= scale);
+        Ok(Histogram { buckets })
+    }
+
+    /// Returns a quantile in nanoseconds. The observations of a bucket are spread evenly over it, and those beyond the
+    /// highest bound count as that bound.
+    pub fn quantile(&self, share: f64) -> f64 {
+        let rank = share * self.buckets[self.buckets.len() - 1].count;
+        let place = self.buckets.partition_point(|bucket| bucket.count < rank || bucket.count == 0.0);
+        let (from, before) =
+            place.checked_sub(1).map_or((0.0, 0.0), |it| (self.buckets[it].le, self.buckets[it].count));
+
+        let Bucket { le, count, .. } = self.buckets[place];
+        if le.is_finite() { from + (le - from) * (rank - before) / (count - before) } else { from }
+    }
+}
+
+/// Finds the signs of a histogram that was cut, edited or pieced together.
+fn check_counts(buckets: &[Bucket], total: Option<f64>) -> Result<(), String> {
+    for pair in buckets.windows(2) {
+        let (lower, Bucket { line, le, count }) = (pair[0], pair[1]);
+        if le == lower.le {
+            return Err(format!("line {line}: found the bound {le} twice, expected it once"));
+        }
+        if count < lower.count {
+            let why = "because each bucket includes those below it";
+            return Err(format!("line {line}: found the count {count}, expected at least {}, {why}", lower.count));
+        }
+    }
+
+    match *buckets {
+        [] => Err(format!("found no bucket, expected lines such as {EXAMPLE}")),
+        [.., last] if last.le.is_finite() => {
+            Err(r#"it ends too early: expected a last bucket with `le="+Inf"`"#.into())
+        }
+        [.., last] if total.is_some_and(|total| total != last.count) => {
+            Err(format!("line {}: found the count {}, expected that of `_count`", last.line, last.count))
+        }
+        [.., highest, _] if highest.count > 0.0 => Ok(()),
+        _ => Err("no bucket with a finite bound has an observation, expected at least one".to_owned()),
+    }
+}
+
+/// A delay is one way, so a round trip counts half.
+fn nanos_in_unit(metric: &str) -> Result<f64, String> {
+    let (_, nanos) = UNITS.iter().find(|(ending, _)| metric.ends_with(ending)).ok_or_else(|| {
+        format!("the name `{metric}` has no unit: expected one that ends like `{metric}_seconds` or `_milliseconds`")
+    })?;
+    let is_round_trip = metric.contains("round_trip") || metric.split('_').any(|word| word == "rtt");
+    Ok(if is_round_trip { nanos / 2.0 } else { *nanos })
+}
+
+impl<'t> Sample<'t> {
+    /// Reads `name{label="value",…} value`. A timestamp may follow.
+    fn parse(line: &'t str) -> Option<Self> {
+        let (name, mut rest) = line.split_at(line.find(['{', ' ', '\t'])?);
+        let (mut labels, mut le) = (Vec::new(), None);
+        if let Some((inside, after)) = rest.strip_prefix('{').and_then(|rest| rest.rsplit_once('}')) {
+            let mut inside = inside.trim_start();
+            while !inside.is_empty() {
+                let (label, later) = first_label(inside)?;
+                match label.strip_prefix("le=") {
+                    Some(bound) => le = Some(bound.trim_matches('"')),
+                    None => labels.push(label),
+                }
+                inside = later.trim_start_matches([',', ' ']);
+            }
+            rest = after;
+        }
+
+        let numbers: Vec<f64> = rest.split_whitespace().map(|word| word.parse().ok()).collect::<Option<_>>()?;
+        let ([value] | [value, _]) = numbers[..] else { return None };
+        (value.is_finite() && value >= 0.0).then_some(Sample { name, labels, le, value })
+    }
+}
+
+/// Splits a text after its first label. The value may have commas and escaped quotes.
+fn first_label(text: &str) -> Option<(&str, &str)> {
+    let start = text.find("=\"")? + 2;
+    let mut is_escaped = false;
+    let is_end = |letter: char| {
+        let is_end = letter == '"' && !is_escaped;
+        is_escaped = letter == '\\' && !is_escaped;
+        is_end
+    };
+    Some(text.split_at(start + text[start..].find(is_end)? + 1))
+}

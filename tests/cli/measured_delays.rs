@@ -1,0 +1,92 @@
+//! Latencies and syncs as percentiles and histograms.
+
+use crate::{Ran, file, splitbrain};
+
+const HISTOGRAM: &str = r#"# HELP wal_fsync_duration_seconds The latency of fsync.
+# TYPE wal_fsync_duration_seconds histogram
+wal_fsync_duration_seconds_bucket{job="a,\"b\"",le="0.001"} 0
+wal_fsync_duration_seconds_bucket{job="a,\"b\"",le="0.002"} 500000
+wal_fsync_duration_seconds_bucket{job="a,\"b\"",le="0.004"} 800000
+wal_fsync_duration_seconds_bucket{job="a,\"b\"",le="0.008"} 1e+06
+wal_fsync_duration_seconds_bucket{job="a,\"b\"",le="+Inf"} 1e+06
+wal_fsync_duration_seconds_sum{job="a,\"b\""} 2850.5
+wal_fsync_duration_seconds_count{job="a,\"b\""} 1e+06
+"#;
+
+/// Runs one node, whose requests take one sync and two messages.
+fn run(name: &str, keys: &str) -> Ran {
+    let text = format!("protocol: raft\nnodes: 1\nworkload: {{ clients: 1, mix: {{ put: 1 }}, think: 1ms }}\n{keys}\n");
+    splitbrain(&["run", &file(&format!("measured-{name}"), text), "--json"])
+}
+
+fn with_histogram(name: &str, text: &str) -> Ran {
+    let lines = String::from_iter(text.lines().map(|line| format!("    {line}\n")));
+    run(name, &format!("latency: 0s\ndisk:\n  sync: |\n{lines}"))
+}
+
+#[track_caller]
+fn assert_percentiles(ran: &Ran, expected: &[(&str, f64)]) {
+    assert_eq!(ran.code, 0, "{}", ran.err);
+    for (name, milliseconds) in expected {
+        let found = ran.json()["clients"]["latency_ns"][name].as_f64().unwrap() / 1e6;
+        assert!((found / milliseconds - 1.0).abs() < 0.12, "{name}: {found}, not {milliseconds}");
+    }
+}
+
+#[test]
+fn syncs_have_the_percentiles_that_are_given() {
+    let ran = run("percentiles", "latency: 0s\ndisk: { sync: { p50: 1ms, p90: 2ms, p99.9: 40ms, max: 50ms } }");
+    assert_percentiles(&ran, &[("p50", 1.0), ("p90", 2.0)]);
+    assert!(ran.json()["clients"]["latency_ns"]["max"].as_u64().unwrap() <= 50_000_000);
+}
+
+#[test]
+fn syncs_have_the_quantiles_of_their_histogram() {
+    assert_percentiles(&with_histogram("histogram", HISTOGRAM), &[("p50", 2.0), ("p90", 6.0), ("p99", 7.8)]);
+
+    let of_round_trips = HISTOGRAM.replace("wal_fsync_duration", "peer_round_trip_time");
+    assert_percentiles(&with_histogram("round-trips", &of_round_trips), &[("p50", 1.0), ("p90", 3.0)]);
+}
+
+#[test]
+fn two_percentiles_of_a_link_are_the_log_normal_distribution() {
+    let with = |latency: &str| {
+        let links = format!(r#"network.overrides=[{{"between": ["n1", "all"], "network": {{"latency": {latency}}}}}]"#);
+        splitbrain(&["run", "raft", "--set", &format!("latency={latency}"), "--set", &links, "--json"]).json()
+    };
+    let [measured, formula] = [r#"{"p50": "2ms", "p99": "9ms"}"#, r#"{"log-normal": {"median": "2ms", "p99": "9ms"}}"#];
+    assert_eq!(with(measured)["clients"]["done"], with(formula)["clients"]["done"]);
+}
+
+#[test]
+fn a_damaged_histogram_is_refused_with_its_line() {
+    let without = |part: &str| String::from_iter(HISTOGRAM.split_inclusive('\n').filter(|line| !line.contains(part)));
+    for (text, why) in [
+        (without("+Inf"), "it ends too early"),
+        (HISTOGRAM.replace("} 800000", "} 400000"), "line 5: found the count 400000, expected at least 500000"),
+        (HISTOGRAM.replace("0.004", "0.002"), "line 5: found the bound 0.002 twice"),
+        (HISTOGRAM.replace("} 500000", "} 5OOOOO"), "line 4: found `wal_fsync"),
+        (HISTOGRAM.replace("} 500000", "} NaN"), "line 4: found `wal_fsync"),
+        (HISTOGRAM.replacen("job=", "peer=", 1), "line 4: found a second histogram"),
+        (HISTOGRAM.replace("Inf\"} 1e+06", "Inf\"} 2e+06"), "expected that of `_count`"),
+        (HISTOGRAM.replace("_seconds", ""), "has no unit"),
+        ("a_seconds_bucket{le=\"1\"} 0\na_seconds_bucket{le=\"+Inf\"} 0".to_owned(), "expected at least one"),
+    ] {
+        let ran = with_histogram("damaged", &text);
+        assert!(ran.code == 2 && ran.err.contains("`disk.sync.histogram`") && ran.err.contains(why), "{}", ran.err);
+    }
+}
+
+#[test]
+fn impossible_percentiles_are_refused() {
+    for (latency, why) in [
+        ("{ p99: 5ms }", "expected at least two"),
+        ("{ p50: 5ms, p99: 2ms }", "`p99` is 2ms, expected at least `p50`, 5ms"),
+        ("{ p50: 5ms, median: 5ms }", "the same percentile"),
+        ("{ p50: 1ms, p99: 5ms, mean: 2ms }", "unknown key `mean`"),
+        ("{ p50: 1ms, p99: 5ms, max: 2ms }", "`max` is 2ms"),
+    ] {
+        let ran = run("impossible", &format!("latency: {latency}"));
+        assert!(ran.code == 2 && ran.err.contains(why), "{latency}: {}", ran.err);
+    }
+}
