@@ -165,6 +165,13 @@ impl<'a, N: Node> Context<'a, N> {
         self.surroundings.map_or(0, |surroundings| surroundings.salt)
     }
 
+    /// Returns whether an operator has ever given a node an empty disk. An operator tells the cluster so: in etcd, by
+    /// removing the member and adding it again.
+    #[doc(hidden)]
+    pub fn was_replaced(&self, node: NodeId) -> bool {
+        self.revision > Revision::Fifth && self.surroundings.is_some_and(|known| known.replaced.contains(&node))
+    }
+
     /// Returns the id of this node.
     pub fn id(&self) -> NodeId {
         self.env.id

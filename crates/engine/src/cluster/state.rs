@@ -285,7 +285,9 @@ impl Cluster {
         assert!(!self.is_up(id));
         self.begin(Step::EmptyDisk, id);
         self.slots[id.index()].halted = false;
-        self.judge.disk_loss(id).emptied = true;
+        if !std::mem::replace(&mut self.judge.disk_loss(id).emptied, true) {
+            self.slots.iter_mut().for_each(|slot| slot.surroundings.replaced.push(id));
+        }
         self.record(id, |_| TraceEvent::DiskEmptied);
         self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets an empty disk")));
     }

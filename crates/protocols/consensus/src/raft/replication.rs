@@ -254,6 +254,12 @@ impl Raft {
     fn go_back(&mut self, from: NodeId, to: Index, cx: &mut Context<Self>) {
         let Role::Leader { progress, .. } = &mut self.role else { return };
         let follower = &mut progress[from.index()];
+
+        // A follower with a new disk no longer has the entries that it has acknowledged.
+        if to <= follower.matched && cx.was_replaced(from) {
+            follower.matched = Index(0);
+        }
+
         let back = to.min(follower.next.previous());
         let next = back.max(follower.matched.next());
         let moved = next != follower.next;
