@@ -195,3 +195,38 @@ fn bad_input_gets_its_cause() {
         assert!(ran.code == 2 && ran.err.contains(why), "{options}: {}", ran.err);
     }
 }
+
+#[test]
+fn a_cluster_that_does_not_recover_gets_no_figure() {
+    // The first stalls, since a site waits for a coordinator without a log. The second goes on after a violation.
+    for (layout, why) in [
+        ("two-phase-commit --afr 2% --mttr 1d", "does not recover from"),
+        ("compare-and-swap-lock --afr 2% --mttr 1d", "in a new cluster"),
+    ] {
+        let ran = in_folder(&folder("nines-damage"), &format!("nines {layout} --scale 1"));
+        assert!(ran.code == 4 && ran.out.is_empty() && ran.err.contains(why), "{layout}: {}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn a_follower_with_a_new_disk_catches_up() {
+    let faults = r#"faults=[{"crash":{"at":"2s","target":"follower","disk":"empty","for":"1s"}},FURTHER]"#;
+    for further in ["n1", "n2", "n3"].map(|node| format!(r#"{{"crash":{{"at":"5s","target":"{node}"}}}}"#)) {
+        let settings = format!("--set nodes=3 --set warm_up=7s --set {}", faults.replace("FURTHER", &further));
+        let here = folder("nines-new-disk");
+        let line = format!(
+            "chart raft {settings} --measure availability --measure violations --seeds 0..3 --name it --scale 1"
+        );
+        assert_eq!(in_folder(&here, &line).code, 0);
+        assert_eq!(crate::charting::values(&here, "it")[0].3, 1.0, "{further}");
+    }
+}
+
+#[test]
+fn a_node_that_cannot_fail_is_named() {
+    let zones =
+        r#"--set network.zones={"x":["n1"],"y":["n2"],"z":["n3"]} --set failures.zones={"mtbf":"1y","mttr":"3h"}"#;
+    let report = nines(&folder("nines-infallible"), &format!("raft {zones} --vary nodes=3,5 --precision 50%"));
+    assert_eq!(report["layouts"][0]["warnings"], json!([]));
+    assert!(report["layouts"][1]["warnings"][0].as_str().unwrap().starts_with("n4, n5 can never fail"));
+}

@@ -17,9 +17,13 @@ fn plain(here: &Path, protocol: &str, runs: u32) -> (f64, f64) {
     let run = |seed| in_folder(here, &format!("run {protocol} {RATES} {load} --seed {seed} --json")).json();
     let shares: Vec<f64> =
         (0..runs).into_par_iter().map(|seed| 1.0 - number(&run(seed)["clients"]["availability"])).collect();
+    mean_and_error(&shares)
+}
 
-    let mean = shares.iter().sum::<f64>() / f64::from(runs);
-    (mean, (shares.iter().map(|share| (share - mean).powi(2)).sum::<f64>() / f64::from(runs * (runs - 1))).sqrt())
+fn mean_and_error(shares: &[f64]) -> (f64, f64) {
+    let runs = shares.len() as f64;
+    let mean = shares.iter().sum::<f64>() / runs;
+    (mean, (shares.iter().map(|share| (share - mean).powi(2)).sum::<f64>() / (runs * (runs - 1.0))).sqrt())
 }
 
 #[test]
@@ -32,6 +36,45 @@ fn incidents_agree_with_plain_long_runs() {
         let (low, high) = (number(&report["low"]), number(&report["high"]));
         assert!(low - 2.0 * error < mean && mean < high + 2.0 * error, "{protocol}: {mean} is not in {low}..{high}");
     }
+}
+
+/// Zones of one node each, and rates for each further kind of part.
+const ZONES: &str = r#"--set nodes=3 --set network.zones={"x":["n1"],"y":["n2"],"z":["n3"]}"#;
+const PARTS: [(&str, &str); 3] = [
+    ("disks", r#"{"mtbf":"150s","mttr":"3s"}"#),
+    ("zones", r#"{"mtbf":"20s","mttr":"5s"}"#),
+    ("links", r#"{"mtbf":"10s","mttr":"5s"}"#),
+];
+
+#[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
+fn incidents_of_every_kind_of_part_agree_with_plain_runs() {
+    let here = folder("nines-parts");
+    let mut wrong = Vec::new();
+    for protocol in ["raft", "paxos", "multi-paxos", "two-phase-commit", "hash-ring", "hash-table"] {
+        for (part, rates) in PARTS {
+            let layout = format!("{protocol} {ZONES} --set failures.{part}={rates} --rate 20 --deadline 1s --scale 1");
+            let estimate = in_folder(&here, &format!("nines {layout} --method incidents --precision 20% --json"));
+            if (protocol, part) == ("two-phase-commit", "disks") {
+                assert!(estimate.err.contains("does not recover"), "{}", estimate.err);
+                continue;
+            }
+
+            // A chart of violations goes on after a node has forgotten its votes.
+            let question = "--set duration=300s --set warm_up=30s --measure availability --measure violations";
+            let share = |seed: u32| {
+                let ran = in_folder(&here, &format!("chart {layout} {question} --seeds {seed}..={seed} --name {seed}"));
+                assert_eq!(ran.code, 0, "{}", ran.err);
+                1.0 - crate::charting::values(&here, &seed.to_string())[0].3
+            };
+            let (mean, error) = mean_and_error(&(0..30).into_par_iter().map(share).collect::<Vec<_>>());
+
+            let [low, high] = ["low", "high"].map(|end| number(&estimate.json()[end]));
+            println!("{protocol}, {part}: plain {mean:.4} +- {error:.4}, estimated {low:.4} to {high:.4}");
+            wrong.extend((mean < low - 2.0 * error || high + 2.0 * error < mean).then_some((protocol, part)));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:?}");
 }
 
 #[test]

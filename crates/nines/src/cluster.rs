@@ -2,6 +2,7 @@
 
 use crate::causes::Causes;
 use crate::process::{Change, Process, Rates};
+use crate::recovery::Recovery;
 use splitbrain_core::node::{LONGEST, Nanos, Need, NodeId, SortedMap};
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_engine::faults::declared::Fault;
@@ -27,7 +28,7 @@ pub enum Stop {
     Invalid(ScenarioError),
     /// This run violates a check, although all its disks keep their data.
     Violated(String, Box<ScenarioFile>),
-    /// This run has ended before its requests.
+    /// This run has ended before its requests, or the cluster does not recover from it.
     Undecided(String, Box<ScenarioFile>),
 }
 
@@ -47,6 +48,7 @@ pub struct Run {
     pub loses: Option<bool>,
     /// The check that it violates after the loss of a disk.
     pub violates: Option<&'static str>,
+    pub recovery: Recovery,
     pub replica_sets: Vec<Vec<NodeId>>,
     pub steps: u64,
 }
@@ -78,6 +80,8 @@ pub struct Cluster {
     pub parts: Vec<Part>,
     /// The names of the operations in the load.
     pub operations: Vec<String>,
+    /// The nodes of the cluster, without the helpers of its protocol.
+    pub(crate) members: u32,
     pub(crate) process: Process,
     pub(crate) causes: Causes,
     pub(crate) quorums: Vec<Need>,
@@ -110,7 +114,8 @@ impl Cluster {
 
         let mut file = ready.declared().clone().file;
         file.open_load(rate, deadline);
-        let parts = file.failing_parts(file.nodes - ready.harness().helpers);
+        let members = file.nodes - ready.harness().helpers;
+        let parts = file.failing_parts(members);
         let parts = parts.map_err(|problem| scenario.error(vec![problem]))?;
         let process = Process { rates: parts.iter().map(Rates::of).collect() };
 
@@ -140,6 +145,7 @@ impl Cluster {
             entry,
             parts,
             operations,
+            members,
             process,
         })
     }
@@ -159,6 +165,16 @@ impl Cluster {
     /// Returns whether any disk has a failure rate.
     pub fn has_failing_disks(&self) -> bool {
         (0..self.parts.len()).any(|part| self.is_disk(part))
+    }
+
+    /// Returns the nodes that no failure can stop.
+    pub fn infallible_nodes(&self) -> Vec<NodeId> {
+        let stops = |part: &Part, node: NodeId| match &part.kind {
+            PartKind::Node(own) | PartKind::Disk(own) => *own == node,
+            PartKind::Zone(zone) => self.scenario.file.network.zones[zone].contains(&node),
+            PartKind::Link(_) => false,
+        };
+        NodeId::all(self.members).filter(|node| !self.parts.iter().any(|part| stops(part, *node))).collect()
     }
 
     /// Returns the number of runs so far.
@@ -217,6 +233,7 @@ impl Cluster {
             return Err(Stop::Violated(format!("{fact} has occurred, which `expect.at-most` rules out"), copy()));
         }
         let is_whole = summary.time >= file.faults_end();
+        let recovery = Recovery::of(&summary.ending);
         let violates = match summary.ending {
             // A slow cluster shows in its requests.
             Ending::Violated(found) if is_whole && LIVENESS.iter().any(|check| check.name == found.invariant) => None,
@@ -238,7 +255,14 @@ impl Cluster {
         observations.requests.rows.retain(|request| request.arrival < file.run.length);
         observations.replica_sets.retain(|set| !set.is_empty());
         let loses = summary.counted.iter().find(|(name, _)| *name == LOST_WRITES).map(|(_, lost)| *lost > 0);
-        Ok(Run { requests: observations.requests, loses, violates, replica_sets: observations.replica_sets, steps })
+        Ok(Run {
+            requests: observations.requests,
+            loses,
+            violates,
+            recovery,
+            replica_sets: observations.replica_sets,
+            steps,
+        })
     }
 }
 

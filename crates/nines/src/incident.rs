@@ -8,6 +8,7 @@ use crate::cluster::{Cluster, Run, Stop, Timeline, seconds};
 use crate::draws::Draws;
 use crate::measure::Study;
 use crate::process::{Change, State, flipped};
+use crate::recovery::{Recovery, ends_in_rebuild};
 use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_scenario::failures::PartKind;
 use std::ops::Range;
@@ -36,6 +37,7 @@ pub struct Incident {
     /// The losses of writes per second in this state.
     pub loss_rate: f64,
     pub violates: Option<&'static str>,
+    pub recovery: Recovery,
     pub steps: u64,
 }
 
@@ -152,7 +154,6 @@ fn simulate(study: &Study, past: &[Change], pace: Pace, seed: u64) -> Result<(In
     let is_new_loss = may_count && cluster.run(&timeline(cluster, earlier, pace, seed))?.loses != Some(true);
 
     let incident = Incident {
-        timeline: whole,
         weight: 1.0,
         failing: transient + steady,
         steady,
@@ -160,6 +161,8 @@ fn simulate(study: &Study, past: &[Change], pace: Pace, seed: u64) -> Result<(In
         lingers,
         loss_rate: if is_new_loss { exit_rate } else { 0.0 },
         violates: run.violates,
+        recovery: if ends_in_rebuild(study, &whole, &run) { Recovery::Rebuilt } else { run.recovery.clone() },
+        timeline: whole,
         steps: run.steps,
     };
     Ok((incident, run))

@@ -9,6 +9,7 @@
 //! | `layouts` | the scenarios with the rates and the load of the options |
 //! | `cluster`, `healthy` | the runs of a scenario; those without failures |
 //! | `incident`, `stratum`, `survey` | the cost of one state, of one group, and of all |
+//! | `recovery` | the check that an incident leaves the cluster as good as new |
 //! | `direct` | plain runs, for frequent failures |
 //! | `copies`, `textbook` | the loss of all copies of a key; the time without a quorum |
 //!
@@ -26,6 +27,7 @@ mod incident;
 mod layouts;
 mod measure;
 mod process;
+mod recovery;
 mod results;
 mod stratum;
 mod survey;

@@ -7,6 +7,7 @@ use crate::estimate::Estimate;
 use crate::incident::{Incident, Pace, Sample};
 use crate::measure::Study;
 use crate::process::State;
+use crate::recovery;
 use splitbrain_core::node::SortedMap;
 
 /// Runs become at most 16 times as long.
@@ -78,7 +79,9 @@ impl Stratum {
         let more = in_parallel(self.samples.len()..count, &|number| {
             let mut draws = Draws::new(study.options.seed, &(&self.class, number));
             let (state, _) = &self.states[draws.weighted(self.states.iter().map(|(_, probability)| *probability))];
-            Sample::draw(study, state, pace, &mut draws)
+            let sample = Sample::draw(study, state, pace, &mut draws)?;
+            sample.0.iter().try_for_each(|incident| recovery::check(study, &self.class.cause, incident, number))?;
+            Ok(sample)
         })?;
         self.samples.extend(more);
         Ok(())

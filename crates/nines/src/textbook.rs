@@ -33,8 +33,14 @@ impl<'c> Textbook<'c> {
 
     /// Returns the share of the requests that fail in a state.
     pub fn failing(&self, state: &[usize]) -> f64 {
+        self.failing_without(&[], state)
+    }
+
+    /// Returns that share if these nodes are down too.
+    pub fn failing_without(&self, nodes: &[NodeId], state: &[usize]) -> f64 {
         let members = |zone: &String| self.file.network.zones.get(zone).map_or(&[][..], Vec::as_slice);
-        let (mut is_up, mut cuts) = (vec![true; self.file.nodes as usize], Vec::new());
+        let mut is_up: Vec<bool> = NodeId::all(self.file.nodes).map(|node| !nodes.contains(&node)).collect();
+        let mut cuts = Vec::new();
         for part in state {
             match &self.parts[*part].kind {
                 PartKind::Node(node) | PartKind::Disk(node) => is_up[node.index()] = false,

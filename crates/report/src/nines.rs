@@ -122,6 +122,11 @@ impl Layout {
                 .push(format!("{share} of the requests fail without any failure: it is slow or overloaded, not down"));
         }
 
+        let infallible = some_of(self.cluster.infallible_nodes());
+        if !infallible.is_empty() {
+            warnings.push(format!("{infallible} can never fail: no rate of `nodes`, `disks` or `zones` applies there"));
+        }
+
         let unsteady = some_of(rows.iter().filter(|row| !row.is_steady).map(|row| &row.name));
         if !unsteady.is_empty() {
             warnings.push(format!("the share of failing requests never became steady with {unsteady}"));
@@ -155,6 +160,9 @@ impl Layout {
             "parts fail independently, and all times are exponential",
             "a repair includes the time to catch up; moving keys to other nodes is as quick as with few keys",
         ];
+        if self.cluster.has_failing_disks() {
+            all.push("if too few nodes are left to restore a lost disk, the repair rebuilds the cluster");
+        }
         if self.nines.method == Method::Incidents {
             all.push("a cluster that has settled stays as it is until the next failure or repair");
             all.push("a state has no lasting outage and loses no write if none of its runs does");
