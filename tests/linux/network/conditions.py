@@ -1,0 +1,28 @@
+"""What is compared. The model was built with `KNOWN` in view, and without `TEST_SET`."""
+
+USUAL = {"members": 3, "rate": 20, "loss": 0, "fault": None, "timeout": 1, "congestion": "reno", "round_trip_ms": 0}
+
+
+def condition(system, **changes):
+    return {"system": system} | USUAL | ({"members": 2} if system == "stream" else {}) | changes
+
+
+def name(condition):
+    changes = [f"{key}={value}" for key, value in condition.items() if USUAL.get(key, value) != value]
+    return " ".join([condition["system"], *changes])
+
+
+KNOWN = [
+    *(condition("stream", loss=loss) for loss in [1, 5, 10, 20, 30]),
+    *(condition("etcd", loss=loss) for loss in [0, 1, 5, 10, 20, 30]),
+    *(condition("etcd", fault=fault, timeout=timeout) for fault in ["kill", "isolate"] for timeout in [1, 5]),
+]
+
+TEST_SET = [
+    condition("etcd", loss=20, congestion="cubic"),
+    condition("etcd", loss=20, rate=100),
+    condition("etcd", loss=25, rate=5),
+    condition("etcd", loss=20, members=5),
+    condition("etcd", loss=15, round_trip_ms=40),
+    condition("nats", loss=20),
+]
