@@ -83,14 +83,7 @@ impl Prepared {
         if config.is_some() || !protocol.is_external {
             check_names(&scenario, &vocabulary, &mut found);
         }
-        let needs = config.as_ref().map(|config| catch_panic(|| config.needs(file.nodes))).transpose();
-        let needs = needs.unwrap_or_else(|panic| {
-            found.push(panicked(file, "config", "says what it needs", panic));
-            None
-        });
-        if let Err(why) = file.run.survivors.check(file.nodes, &needs.unwrap_or_default()) {
-            found.push(Problem::at("run.survivors", why));
-        }
+        check_survivors(file, config.as_deref(), &mut found);
         let network = resolve_network(&file.network, &file.faults, file.nodes, &harness);
         let mut network = network.map_err(|problem| found.push(problem));
         let client_zones = network.as_mut().map(|network| connect_clients(file, network)).unwrap_or_default();
@@ -110,13 +103,7 @@ impl Prepared {
         if let (Some(config), Ok(network)) = (config.as_deref(), &network) {
             match panics_before_a_run(file, config, network) {
                 Some(problem) => found.push(problem),
-                None => {
-                    let delays = delays(file, network);
-                    let after_plan = declared.file.plan.as_ref().map(|_| time_after_plan(config, file.nodes, &delays));
-                    after_faults = after_faults.or(after_plan);
-                    let bound = config.liveness_bound(file.nodes, &delays);
-                    check_settling(file, (after_faults.unwrap_or_default(), bound), &mut found);
-                }
+                None => after_faults = time_after_faults(file, &declared.file, config, network, &mut found),
             }
         }
         let (Some(config), Ok(network), true) = (config, network, found.is_empty() && scenario.is_whole()) else {
@@ -339,4 +326,32 @@ fn parse_lines(
         crate::migration::convert_orders(&mut parsed);
     }
     parsed
+}
+
+fn check_survivors(file: &ScenarioFile, config: Option<&dyn Configured>, found: &mut Vec<Problem>) {
+    let needs = config.map(|config| catch_panic(|| config.needs(file.nodes))).transpose();
+    let needs = needs.unwrap_or_else(|panic| {
+        found.push(panicked(file, "config", "says what it needs", panic));
+        None
+    });
+    if let Err(why) = file.run.survivors.check(file.nodes, &needs.unwrap_or_default()) {
+        found.push(Problem::at("run.survivors", why));
+    }
+}
+
+/// Returns how long the clients go on after the faults, and checks that the cluster has time to settle.
+fn time_after_faults(
+    file: &ScenarioFile,
+    declared: &ScenarioFile,
+    config: &dyn Configured,
+    network: &NetworkModel,
+    found: &mut Vec<Problem>,
+) -> Option<Nanos> {
+    let delays = delays(file, network);
+    let after_plan = declared.plan.as_ref().map(|_| time_after_plan(config, file.nodes, &delays));
+    let after_faults = file.run.after_faults.or(after_plan);
+
+    let bound = config.liveness_bound(file.nodes, &delays);
+    check_settling(file, (after_faults.unwrap_or_default(), bound), found);
+    after_faults
 }

@@ -55,7 +55,7 @@ impl Receiver {
     /// Takes a segment that was sent at the time `stamp`.
     #[inline]
     pub fn on_segment(&mut self, segment: Block, stamp: Nanos) -> Arrival {
-        // "If SEG.TSval >= TS.Recent and SEG.SEQ <= Last.ACK.sent", for a segment that is not wholly outside the window.
+        // "If SEG.TSval >= TS.Recent and SEG.SEQ <= Last.ACK.sent", unless the segment is wholly outside the window.
         if (segment.start..=segment.end).contains(&self.last_ack_sent) {
             self.ts_recent = self.ts_recent.max(stamp);
         }
