@@ -75,8 +75,8 @@ pub(crate) fn limits(profile: &Profile, subject: usize, stress: Stress) -> [Limi
     [Limit { text: serving, at: stop }, Limit { text: safety, at: harm }]
 }
 
-/// Says how a profile was measured.
-pub(crate) fn method(profile: &Profile) -> String {
+/// Says how a profile was measured. Each phrase fits into a line of a caption.
+pub(crate) fn method(profile: &Profile) -> [String; 2] {
     let seeds = count(profile.seeds.count() as u64, "seed");
     let Profile { rate, deadline, from, length, .. } = profile;
     let load = if profile.has_open_load() {
@@ -84,8 +84,9 @@ pub(crate) fn method(profile: &Profile) -> String {
     } else {
         String::new()
     };
-    let (range, transport) = (profile.seeds, crate::charted::caption::transport(&profile.have_tcp));
-    format!("{load}{seeds} per point ({range}); one kind of fault at a time, from {from} to {length}; {transport}")
+    let range = profile.seeds;
+    let runs = format!("{load}{seeds} per point ({range}); one kind of fault at a time, from {from} to {length}");
+    [runs, crate::charted::caption::transport(&profile.have_tcp).to_owned()]
 }
 
 /// Formats the table of limits, the commands that repeat unsafe and undecided runs, and the files written.
@@ -110,7 +111,7 @@ pub fn text(profile: &Profile, written: &[PathBuf]) -> String {
         }
     }
 
-    let mut lines = vec![format!("profile    {}", method(profile))];
+    let mut lines = vec![format!("profile    {}", method(profile).join("; "))];
     lines.extend([
         "           a cluster stops serving if it is available for less than half of this time".to_owned(),
         String::new(),

@@ -90,7 +90,8 @@ fn texts(profile: &Profile, cells: &[(Stress, Gauge)]) -> Texts {
         profile.subjects.iter().map(|subject| format!("{}: {}", subject.name, nodes(subject))).collect()
     };
 
-    let mut parts = vec![method(profile), sizes.join(", "), "p99 of all requests, mean recovery".to_owned()];
+    let mut parts = Vec::from(method(profile));
+    parts.extend([sizes.join(", "), "p99 of all requests, mean recovery".to_owned()]);
     let scenarios: Vec<_> = profile.subjects.iter().map(|subject| subject.scenario.without_faults().file).collect();
     parts.extend(losses(&scenarios.iter().collect::<Vec<_>>()).iter().map(|loss| format!("besides, {loss}")));
     parts.extend(dots.iter().any(|dot| dot.interval.is_some()).then(|| "99.9 % intervals".to_owned()));

@@ -51,7 +51,7 @@ pub(super) fn html(profile: &Profile, pictures: &[(&str, Files)], csv: &str) -> 
          point for the command that repeats its worst run. The report of that command covers the whole run and only \
          completed operations: it shows the same downtime, but another share and other percentiles. All numbers: \
          {}.</p>\n",
-        method(profile),
+        method(profile).join("; "),
         download("profile.csv", "text/csv", csv.as_bytes())
     );
     page += &figure(&pictures[0]);
