@@ -198,10 +198,10 @@ fn bad_input_gets_its_cause() {
 
 #[test]
 fn a_cluster_that_does_not_recover_gets_no_figure() {
-    // The first stalls, since a site waits for a coordinator without a log. The second goes on after a violation.
+    // The first stalls. The second serves until another node fails, since its follower never catches up.
     for (layout, why) in [
-        ("two-phase-commit --afr 2% --mttr 1d", "does not recover from"),
-        ("compare-and-swap-lock --afr 2% --mttr 1d", "in a new cluster"),
+        ("two-phase-commit --afr 2% --mttr 1d", "has not executed the commit"),
+        ("cp-store --afr 2% --mttr 1d", "in a new cluster"),
     ] {
         let ran = in_folder(&folder("nines-damage"), &format!("nines {layout} --scale 1"));
         assert!(ran.code == 4 && ran.out.is_empty() && ran.err.contains(why), "{layout}: {}{}", ran.out, ran.err);

@@ -1,6 +1,5 @@
 //! Each incident begins with a new cluster. That is only right if the incident before it has left no damage.
 
-use crate::causes::Cause;
 use crate::cluster::{Run, Stop, Timeline, nanos};
 use crate::incident::Incident;
 use crate::measure::Study;
@@ -60,7 +59,7 @@ pub fn ends_in_rebuild(study: &Study, timeline: &Timeline, run: &Run) -> bool {
 }
 
 /// Stops the estimate unless an incident of the sample with this number ends fully recovered.
-pub fn check(study: &Study, cause: &Cause, incident: &Incident, number: usize) -> Result<(), Stop> {
+pub fn check(study: &Study, incident: &Incident, number: usize) -> Result<(), Stop> {
     let cluster = study.cluster;
     let (damage, file) = match &incident.recovery {
         Recovery::Stalled(reason) => (reason.clone(), cluster.file(&incident.timeline)),
@@ -71,8 +70,7 @@ pub fn check(study: &Study, cause: &Cause, incident: &Incident, number: usize) -
         Recovery::Unknown | Recovery::Settled | Recovery::Rebuilt => return Ok(()),
     };
 
-    let cause = cluster.causes.name(cause, &cluster.parts);
-    let why = format!("no figure, because the cluster does not recover from \"{cause}\": after all repairs, {damage}");
+    let why = format!("no figure, because the cluster does not recover from an incident: after all repairs, {damage}");
     Err(Stop::Undecided(why, Box::new(file)))
 }
 

@@ -80,7 +80,7 @@ impl Stratum {
             let mut draws = Draws::new(study.options.seed, &(&self.class, number));
             let (state, _) = &self.states[draws.weighted(self.states.iter().map(|(_, probability)| *probability))];
             let sample = Sample::draw(study, state, pace, &mut draws)?;
-            sample.0.iter().try_for_each(|incident| recovery::check(study, &self.class.cause, incident, number))?;
+            sample.0.iter().try_for_each(|incident| recovery::check(study, incident, number))?;
             Ok(sample)
         })?;
         self.samples.extend(more);
