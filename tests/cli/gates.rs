@@ -4,7 +4,7 @@ use crate::charting::in_folder;
 use crate::{Ran, folder, splitbrain};
 use serde_json::json;
 
-/// Two of three nodes are down for 3 of the 8 measured seconds.
+/// Two of three nodes are down for 3 of the 8 measured seconds. A request can wait for one of them.
 const OUTAGE: &str = r#"faults=["crash n1,n2 at 4s for 3s"]"#;
 
 fn with_limit(command: &str, protocol: &str, limit: &str, more: &[&str]) -> Ran {
@@ -16,7 +16,7 @@ fn with_limit(command: &str, protocol: &str, limit: &str, more: &[&str]) -> Ran 
 fn a_limit_on_a_metric_decides_the_verdict() {
     for (limit, has_outage, code, says) in [
         ("availability-at-least=99%", false, 0, "pass"),
-        ("availability-at-least=99%", true, 1, "expected availability at least 99%, found 6"),
+        ("availability-at-least=99%", true, 1, "expected availability at least 99%, found 70 %"),
         ("availability-at-least=0.6", true, 0, "pass"),
         ("latency-p99-at-most=100ms", false, 0, "pass"),
         ("latency-p50-at-most=1ms", false, 1, "expected latency, median at most 1ms, found "),

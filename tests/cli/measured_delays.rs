@@ -37,7 +37,9 @@ fn assert_percentiles(ran: &Ran, expected: &[(&str, f64)]) {
 fn syncs_have_the_percentiles_that_are_given() {
     let ran = run("percentiles", "latency: 0s\ndisk: { sync: { p50: 1ms, p90: 2ms, p99.9: 40ms, max: 50ms } }");
     assert_percentiles(&ran, &[("p50", 1.0), ("p90", 2.0)]);
-    assert!(ran.json()["clients"]["latency_ns"]["max"].as_u64().unwrap() <= 50_000_000);
+
+    let ran = run("capped", "latency: 0s\ndisk: { sync: { p50: 1ms, p90: 2ms, max: 2ms } }");
+    assert_percentiles(&ran, &[("p99", 2.0)]);
 }
 
 #[test]

@@ -131,7 +131,9 @@ fn the_99th_percentile_jumps_when_one_request_in_a_hundred_meets_a_loss() {
     let options = "raft --set nodes=5 --vary network.loss=0.001,0.003,0.008,0.01 --measure latency-p99 --at-most 100ms";
     let (found, ran) = ask("target", &[], options);
     near(&found, &[32.0, 32.0, 520.0, 520.0], 15.0);
-    assert!(ran.out.contains("up to 0.3 %") && ran.out.contains("at 0.8 %"), "{}", ran.out);
+    // At 0.3 %, the interval still reaches beyond the jump.
+    let sentence = "keeps the target up to 0.1 % and may break it at 0.3 %, and breaks it at 0.8 %";
+    assert!(ran.out.contains(sentence), "{}", ran.out);
 }
 
 #[test]

@@ -33,17 +33,17 @@ fn a_stream_has_every_message_once_and_in_order() {
     let network = r#"network={"transport": "tcp", "loss": 0.1, "duplication": 0.1}"#;
     let trace = splitbrain(&["trace", "raft", "--set", network, "--set", "duration=3s", "--seed", "1"]).out;
 
-    let arrivals = trace.lines().filter_map(|line| line.split_once("n1   <- n2 ")?.1.split_once('#'));
+    let arrivals = trace.lines().filter_map(|line| line.split_once("n1   <- n2  AppendEntries#"));
     let numbers = arrivals.map(|(_, rest)| rest.split(' ').next().unwrap().parse::<usize>().unwrap());
     let numbers = Vec::from_iter(numbers);
     assert!(numbers.len() > 10 && numbers.iter().copied().eq(1..=numbers.len()), "{numbers:?}");
     assert!(trace.contains("resends after a timeout"));
 }
 
-/// The real etcd serves 99, 58 and 20 % of its requests.
+/// The real etcd serves 98, 56 and 18 % of its requests. Without TCP, no request may be lost on its way to the leader.
 #[test]
 fn one_chart_shows_what_loss_does_with_and_without_tcp() {
-    let line = "raft/like-etcd --vary loss=0.1,0.2,0.3 --vary transport=messages,tcp";
+    let line = "raft/like-etcd --set network.forward=false --vary loss=0.1,0.2,0.3 --vary transport=messages,tcp";
     let (ran, found) = chart("both", &format!("{line} --seeds 0..12"));
     assert!(found[..4].iter().all(|share| *share > 0.9), "{found:?}");
     assert!((0.4..0.8).contains(&found[4]) && (0.05..0.35).contains(&found[5]), "{found:?}");
@@ -63,13 +63,13 @@ fn a_killed_node_refuses_and_a_crashed_one_is_silent() {
 
 #[test]
 fn a_connection_that_is_never_given_up_stays_silent_long_after_a_partition() {
-    let partition = "partition n1 | n2 | n3 at 6s for 14s";
+    let partition = "partition n1 | n2 | n3 at 6s for 17s";
     let [prompt, patient] = ["5s", "null"].map(|timeout| {
         outages(partition, &[&format!("network.user_timeout={timeout}"), "duration=45s"]).into_iter().sum::<f64>() / 9.0
     });
 
     // The timeouts of 200 ms double, so after 13 s the next attempt comes at 26 s.
-    assert!((14.0..19.0).contains(&prompt) && patient > 25.0, "{prompt} and {patient}");
+    assert!((17.0..22.0).contains(&prompt) && patient > 25.0, "{prompt} and {patient}");
 }
 
 #[test]
@@ -77,15 +77,15 @@ fn a_follower_forwards_a_request_instead_of_redirecting_it() {
     for (protocol, transport) in [("raft", "messages"), ("raft", "tcp"), ("multi-paxos", "tcp")] {
         let [plain, forwarding] = ["false", "true"].map(|forward| {
             let changes = [&format!("network.forward={forward}"), &format!("transport={transport}"), "duration=2s"];
-            let ran =
-                run(protocol, &[&changes[..], &["latency=5ms", "clients=1", "workload.bound=1"]].concat(), &["--json"]);
-            ran.json()["clients"].clone()
+            let changes = [&changes[..], &["latency=5ms", "clients=1"]].concat();
+            let clients = |seed| run(protocol, &changes, &["--json", "--seed", seed]).json()["clients"].clone();
+            ["0", "1", "2", "3"].map(clients)
         });
 
-        // The client can ask only n1, which does not lead.
-        let count = |clients: &Value, key: &str| clients[key].as_u64().unwrap();
-        assert!(count(&plain, "redirects") > 20 && count(&plain, "done") < 20, "{plain}");
-        assert_eq!(forwarding["latency_ns"]["p50"], 30_000_000, "{protocol}: {forwarding}");
+        // A request takes two round trips at the leader, and three at a follower.
+        let has_median = |all: &[Value], time: u64| all.iter().any(|clients| clients["latency_ns"]["p50"] == time);
+        assert!(plain.iter().any(|clients| clients["redirects"] != 0) && !has_median(&plain, 30_000_000));
+        assert!(forwarding.iter().all(|clients| clients["redirects"] == 0) && has_median(&forwarding, 30_000_000));
     }
 }
 

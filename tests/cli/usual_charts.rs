@@ -118,7 +118,7 @@ fn a_target_is_kept_up_to_a_value_and_broken_at_the_next() {
         in_folder(&here, &format!("{line} {options} {QUICK}"))
     };
     let sentence = "multi-paxos keeps the target up to 20 ms and breaks it at 30 ms";
-    let ran = chart("--at-most 100ms --seeds 0..2");
+    let ran = chart("--at-most 100ms --seeds 0..30");
     assert!(ran.code == 0 && ran.out.lines().any(|line| line.trim() == sentence), "{}{}", ran.out, ran.err);
     let shown = texts(&here, "it");
     assert!(shown.contains(&sentence.to_owned()) && shown.contains(&"target: at most 100 ms".to_owned()), "{shown:?}");
@@ -127,7 +127,7 @@ fn a_target_is_kept_up_to_a_value_and_broken_at_the_next() {
         let target = &chart(options).json()["targets"][0];
         json!([target["keeps"], target["breaks"], target["undecided_at"].as_array().unwrap().len()])
     };
-    assert_eq!(answer("--at-least 100ms --seeds 0..2 --json"), json!([30.0, 20.0, 0]));
+    assert_eq!(answer("--at-least 100ms --seeds 0..30 --json"), json!([30.0, 20.0, 0]));
     assert_eq!(answer("--at-most 1s --seed 1 --json"), json!([null, null, 4]));
 }
 
