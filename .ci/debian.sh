@@ -74,3 +74,24 @@ needs_servers() {
     cp "$(type -P redis-check-rdb)" "$folder/usr/bin/redis-server"
     has_servers >/dev/null
 }
+
+has_router() { type ip nft nsenter sysctl unshare; }
+
+needs_router() {
+    PATH="$PATH:/usr/sbin"
+    from_debian has_router iproute2 nftables procps util-linux
+}
+
+# As for etcd, the package would start a service.
+needs_nats() {
+    local folder="$tools/nats"
+    PATH="$folder/usr/sbin:$PATH"
+    nats-server --version >/dev/null 2>&1 && return
+
+    rm -rf "$folder"
+    mkdir -p "$folder"
+    download() { (cd "$folder" && apt-get download -qq nats-server); }
+    download || { retry as_root apt-get update -qq && retry download; }
+    dpkg -x "$folder"/nats-server*.deb "$folder"
+    nats-server --version >/dev/null
+}

@@ -63,6 +63,7 @@ jobs:
       matrix:
         stages:
           - campaigns mistakes openraft
+          - networks
           - debian release
     steps:
       - uses: actions/checkout@v5

@@ -22,6 +22,9 @@ SEEDS, SEEDS_OF_SERVERS = 60, 9
 
 
 def trials_of(condition):
+    # A single stream under heavy loss serves anything from nothing to nearly all.
+    if condition["system"] == "stream" and condition["loss"] >= 20:
+        return 63
     return 18 if condition["fault"] else 9
 
 

@@ -1,7 +1,7 @@
 """Hosts in network namespaces of their own, around a router that loses and delays the packets between them.
 
-The calling process becomes the router, and its own traffic is never lost. No namespace has a name or a route to anywhere
-else, so all of them end with the process.
+The calling process becomes the router, and its own traffic is never lost. No namespace has a name or a route to
+anywhere else, so all of them end with the process.
 """
 
 import asyncio

@@ -36,8 +36,8 @@ def of_stream(program, condition, seed):
     return {"latencies": [delay if delay <= 1 else None for delay in delays]}
 
 
-def of_cluster(program, condition, seed, scenario=None):
-    settings = {"nodes": condition["members"], "rate": condition["rate"]} | network(condition)
+def of_cluster(program, condition, seed, scenario=None, settings=()):
+    settings = {"nodes": condition["members"], "rate": condition["rate"]} | network(condition) | dict(settings)
     settings["workload.timeout"] = f"{condition['timeout']}s"
     if condition["fault"]:
         settings |= {"faults": json.dumps([f"{condition['fault']} leader at 7s..8s"]), "duration": "17s"}

@@ -51,9 +51,9 @@ class Clients:
             self.member = (member + 1) % self.members
 
     async def write(self):
-        member = self.member
+        member, loop = self.member, asyncio.get_running_loop()
         while True:
-            silence = asyncio.get_running_loop().call_later(self.timeout, self.leave_if_silent, member, time.monotonic())
+            silence = loop.call_later(self.timeout, self.leave_if_silent, member, time.monotonic())
             try:
                 await self.use(member, self.system.write)
             except ConnectionRefusedError:
