@@ -23,7 +23,7 @@ jobs:
           - lint features scripts install
           - test slow verdicts servers pages clusters
           - compatibility libraries programs disks instructions packages
-          - site platforms
+          - wasm site platforms
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/prepare
