@@ -4,6 +4,7 @@
 //! | module | content | source |
 //! |---|---|---|
 //! | `receiver` | cumulative, selective and duplicate acknowledgements | RFC 2018, 2883, 7323 |
+//! | `delayed_ack` | when they leave | RFC 1122 |
 //! | `sender` | what to send next, and the three timers | RFC 6675, 8985 |
 //! | `scoreboard` | the segments that are not acknowledged | RFC 6675 |
 //! | `rack` | which of them are lost | RFC 8985 |
@@ -13,6 +14,7 @@
 //! The window grows as in Reno. Linux uses CUBIC, which differs mainly in large windows. Pacing, F-RTO and ECN are left
 //! out.
 
+mod delayed_ack;
 mod rack;
 mod receiver;
 mod round_trips;
@@ -20,6 +22,7 @@ mod scoreboard;
 mod sender;
 mod window;
 
+pub use delayed_ack::{ACK_DELAY, DelayedAck};
 pub use receiver::{Ack, Arrival, Receiver};
 pub use round_trips::{DATA_TIMEOUT, HANDSHAKE_TIMEOUT, backed_off, syn_ack_timeout, syn_timeout};
 pub use sender::Sender;

@@ -6,7 +6,8 @@ use super::packet::{Content, Data, Packet, Segment, Tokens};
 use super::socket::{Error, Settings, TcpState};
 use splitbrain_core::node::Nanos;
 use splitbrain_tcp::{
-    Arrival, Block, DATA_TIMEOUT, HANDSHAKE_TIMEOUT, MSS, Receiver, Sender, backed_off, syn_ack_timeout, syn_timeout,
+    ACK_DELAY, Block, DATA_TIMEOUT, DelayedAck, HANDSHAKE_TIMEOUT, MSS, Receiver, Sender, backed_off, syn_ack_timeout,
+    syn_timeout,
 };
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
@@ -16,7 +17,6 @@ pub const BUFFER: usize = splitbrain_tcp::BUFFER as usize;
 /// The later segments of a burst travel together, as with generic receive offload.
 const OFFLOAD_MAX: u64 = 6 * MSS;
 
-const ACK_DELAY: Nanos = Nanos::from_millis(40);
 /// The time after which Linux gives up the peer of a closed socket.
 const ORPHAN_TIMEOUT: Nanos = Nanos::from_secs(60);
 
@@ -60,9 +60,7 @@ pub struct Connection {
     receiver: Receiver,
     /// The limit in the last segment.
     last_window_end: u64,
-    /// Whether the program answers what it reads, so that an acknowledgement can wait for that (`pingpong` in Linux).
-    is_interactive: bool,
-    data_heard_at: Option<Nanos>,
+    delayed_ack: DelayedAck,
 
     /// When a segment must leave even if there is no data.
     reply_due: Option<Nanos>,
@@ -100,8 +98,7 @@ impl Connection {
             ignores_input: false,
             receiver: Receiver::default(),
             last_window_end: BUFFER as u64,
-            is_interactive: false,
-            data_heard_at: None,
+            delayed_ack: DelayedAck::default(),
             reply_due: Some(now),
             retry_due: None,
             must_probe: false,
@@ -265,7 +262,6 @@ impl Connection {
         let end = data.offset + data.bytes.len() as u64;
         let arrival =
             self.receiver.on_segment(Block { start: data.offset, end: end + u64::from(data.is_fin) }, data.stamp);
-        self.data_heard_at = Some(now);
         self.peer_fin = self.peer_fin.or(data.is_fin.then_some(end));
 
         // A retransmission can have other boundaries than the first copy.
@@ -282,9 +278,7 @@ impl Connection {
         assert!(self.receive_buffer.len() <= BUFFER, "the peer stays within the window");
 
         // An acknowledgement waits a moment, because data in the other direction can carry it.
-        let is_much = self.receiver.unacknowledged() >= 2 * MSS;
-        let may_wait =
-            self.is_interactive && arrival == Arrival::InOrder && !is_much && !data.is_fin && !self.is_local();
+        let may_wait = self.delayed_ack.on_data(arrival, &self.receiver, now) && !data.is_fin && !self.is_local();
         let due = if may_wait { now + ACK_DELAY } else { now };
         self.reply_due = Some(self.reply_due.map_or(due, |earlier| earlier.min(due)));
     }
@@ -328,8 +322,9 @@ impl Connection {
 
         self.sender.on_timer(now);
 
-        // The program has not answered in time, so the next acknowledgements need not wait for it.
-        self.is_interactive &= !has_come(self.reply_due);
+        if has_come(self.reply_due) {
+            self.delayed_ack.on_expired();
+        }
 
         if has_come(self.retry_due) {
             (self.retries, self.retry_due) = (self.retries + 1, None);
@@ -397,7 +392,9 @@ impl Connection {
             }
         }
 
-        self.is_interactive |= !burst.is_empty() && self.data_heard_at.is_some_and(|heard| now < heard + ACK_DELAY);
+        if !burst.is_empty() {
+            self.delayed_ack.on_data_sent(now);
+        }
         packets.extend(burst.into_iter().map(|part| self.data(part, now)));
     }
 
