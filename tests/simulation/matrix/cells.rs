@@ -89,7 +89,7 @@ impl Cell {
             outcome.done += finished.summary.clients.done;
             if outcome.runs <= ENOUGH {
                 for fault in &finished.summary.faults {
-                    *outcome.effective.entry(fault.fault.clone()).or_default() += fault.effective;
+                    *outcome.effective.entry(without_amounts(&fault.fault)).or_default() += fault.effective;
                 }
                 outcome.digests.insert(seed, finished.summary.digest);
             }
@@ -205,4 +205,10 @@ fn first_that_fits(
         }
     }
     Err(why)
+}
+
+/// The times of a plan depend on the features, so they must not tell its faults apart.
+fn without_amounts(title: &str) -> String {
+    let words = title.split([' ', '{', '}', ':', ',']).filter(|word| word.starts_with(char::is_alphabetic));
+    Vec::from_iter(words.filter(|word| !["at", "every", "for", "seeds"].contains(word))).join(" ")
 }

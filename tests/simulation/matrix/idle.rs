@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 #[serde(deny_unknown_fields)]
 pub struct Idle {
     table: String,
-    /// The title of the fault, or the name of the feature.
+    /// The title of the fault without its amounts, or the name of the feature.
     what: String,
     plans: Vec<String>,
     #[expect(dead_code, reason = "for the reader")]
