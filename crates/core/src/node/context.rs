@@ -122,7 +122,9 @@ pub struct Context<'a, N: Node> {
     /// Whether this step has sent a message. Later records are then not part of what that message can rely on.
     sent: bool,
     revision: Revision,
-    surroundings: Option<&'a Surroundings>,
+    pub(super) surroundings: Option<&'a Surroundings>,
+    /// The node of the cluster that a part knows as its first one.
+    pub(super) first_node: NodeId,
 }
 
 impl<'a, N: Node> Context<'a, N> {
@@ -136,7 +138,7 @@ impl<'a, N: Node> Context<'a, N> {
     #[doc(hidden)]
     #[inline(always)]
     pub fn of_revision(revision: Revision, env: StepEnv<'a, N>) -> Self {
-        Context { env, written: 0, sent: false, revision, surroundings: None }
+        Context { env, written: 0, sent: false, revision, surroundings: None, first_node: NodeId::new(0) }
     }
 
     /// Adds what the machine of an external program needs.
@@ -169,7 +171,9 @@ impl<'a, N: Node> Context<'a, N> {
     /// removing the member and adding it again.
     #[doc(hidden)]
     pub fn was_replaced(&self, node: NodeId) -> bool {
-        self.revision > Revision::Fifth && self.surroundings.is_some_and(|known| known.replaced.contains(&node))
+        let replaced = self.surroundings.map_or(&[][..], |surroundings| &surroundings.replaced);
+        let is_known = self.revision > Revision::Fifth && !replaced.is_empty();
+        is_known && replaced[node.after(self.first_node, replaced.len() as u32).index()]
     }
 
     /// Returns the id of this node.

@@ -46,8 +46,8 @@ pub struct Surroundings {
     pub clock_steps: i64,
     /// See [`Context::salt`](crate::node::Context::salt).
     pub salt: u64,
-    /// See [`Context::was_replaced`](crate::node::Context::was_replaced).
-    pub replaced: Vec<NodeId>,
+    /// [`Context::was_replaced`](crate::node::Context::was_replaced) for each node. Empty until one is.
+    pub replaced: Vec<bool>,
     /// A value that all machines of a run share, so that they can be set up together.
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
     /// Those of all machines.

@@ -63,7 +63,7 @@ impl<N: Node> Context<'_, N> {
         key: H::Key,
         step: impl FnOnce(&mut Context<P>) -> T,
     ) -> (T, Answers<P>) {
-        let revision = self.revision();
+        let (revision, surroundings, first_of_host) = (self.revision(), self.surroundings, self.first_node);
         let env = self.env();
         let (mut effects, first) = (Vec::new(), H::first_node(key, env.config, env.nodes));
         let part = StepEnv {
@@ -79,7 +79,10 @@ impl<N: Node> Context<'_, N> {
             disk_is_full: env.disk_is_full,
             shadow: None,
         };
-        let value = step(&mut Context::of_revision(revision, part));
+        let mut cx = Context::of_revision(revision, part);
+        (cx.surroundings, cx.first_node) = (surroundings, NodeId::new((first_of_host.index() + first.index()) as u32));
+
+        let value = step(&mut cx);
         let answers = if effects.is_empty() { Vec::new() } else { self.adopt_effects::<H, P>(key, first, effects) };
         (value, answers)
     }

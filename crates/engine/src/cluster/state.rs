@@ -285,8 +285,11 @@ impl Cluster {
         assert!(!self.is_up(id));
         self.begin(Step::EmptyDisk, id);
         self.slots[id.index()].halted = false;
-        if !std::mem::replace(&mut self.judge.disk_loss(id).emptied, true) {
-            self.slots.iter_mut().for_each(|slot| slot.surroundings.replaced.push(id));
+        self.judge.disk_loss(id).emptied = true;
+        let nodes = self.slots.len();
+        for slot in &mut self.slots {
+            slot.surroundings.replaced.resize(nodes, false);
+            slot.surroundings.replaced[id.index()] = true;
         }
         self.record(id, |_| TraceEvent::DiskEmptied);
         self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets an empty disk")));
