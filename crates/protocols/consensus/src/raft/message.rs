@@ -95,7 +95,8 @@ pub enum Message {
         /// The term of that entry.
         last_term: Term,
     },
-    /// Leader to all voters: a numbered heartbeat that confirms the leadership for reads (thesis, 6.4).
+    /// Leader to all voters: a numbered heartbeat that confirms the leadership for reads (thesis, 6.4). With
+    /// pipelining, each heartbeat repeats the last one.
     Confirm {
         /// The leader's term.
         term: Term,
@@ -106,7 +107,7 @@ pub enum Message {
     Confirmed {
         /// The follower's term.
         term: Term,
-        /// The number of the round.
+        /// The number of the round, or 0 if it belongs to an earlier term.
         round: u64,
     },
 }

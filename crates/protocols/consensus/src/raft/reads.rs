@@ -16,7 +16,7 @@
 //! What is left out: followers do not answer reads. They redirect clients to the leader.
 
 use crate::raft::{Bug, Message, Raft, Reads, Role};
-use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId, Revision};
 use splitbrain_families::replicated_log::Term;
 use splitbrain_families::store::{Key, Reply};
 
@@ -48,6 +48,12 @@ impl Raft {
         self.end_round_if_confirmed(cx);
     }
 
+    /// Repeats the last round as a heartbeat of its own, which a transport can keep apart from the entries.
+    pub(super) fn send_bare_heartbeats(&mut self, cx: &mut Context<Self>) {
+        let Role::Leader { extras, .. } = &self.role else { return };
+        self.send_to_voters(Message::Confirm { term: cx.stable().term, round: extras.readings.round() }, cx);
+    }
+
     /// Runs at every heartbeat: repeats the round for nodes that have not answered, or renews the lease.
     pub(super) fn repeat_round(&mut self, cx: &mut Context<Self>) {
         let Role::Leader { extras, .. } = &self.role else { return };
@@ -73,6 +79,10 @@ impl Raft {
         if term == current {
             self.hear_leader(from, cx);
         }
+
+        // Each term counts its rounds from 1. The sender may lead again, and must not take this answer for one to the
+        // round of its new term.
+        let round = if term < current && cx.revision() > Revision::Fifth { 0 } else { round };
         cx.send(from, Message::Confirmed { term: current, round });
     }
 
