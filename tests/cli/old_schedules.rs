@@ -74,3 +74,9 @@ fn a_failure_with_slow_nodes_keeps_its_run() {
     let ran = splitbrain(&["replay", "tests/compatibility/cb24a9e2/files/former/slow.json"]);
     assert!(ran.out.contains("the run is the same") && ran.err.contains("rests afterwards"), "{}{}", ran.out, ran.err);
 }
+
+#[test]
+fn a_schedule_from_before_pipelining_still_plays() {
+    let ran = splitbrain(&["run", "tests/compatibility/39550568/files/former/pipelining.json"]);
+    assert!(ran.code == 0 && ran.err.contains("does not pipeline"), "{}{}", ran.out, ran.err);
+}

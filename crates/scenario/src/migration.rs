@@ -22,6 +22,13 @@ const RELEASES: [(&str, Revision); 5] = [
     ("39550568", Revision::Fifth),
 ];
 
+/// Any protocol can have a replicated log as a part.
+const FORMER_PARTS: FormerBehaviour = FormerBehaviour {
+    revision: Revision::Fifth,
+    difference: "the leader of a log does not pipeline, refills no empty disk, and counts confirmations of old terms",
+    is_mistake: false,
+};
+
 /// How well a schedule fits a behaviour, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Fit {
@@ -62,6 +69,11 @@ impl Scenario {
         self.former.is_some()
     }
 
+    /// Returns whether one of the releases up to 39550568 has written this file. Their servers had a simpler TCP.
+    pub fn predates_model_of_tcp(&self) -> bool {
+        self.file.written_by().is_some_and(|release| release <= Revision::Fifth)
+    }
+
     /// Returns a resolved scenario as the site of 39550568 ran it, for a link that it has made.
     #[must_use]
     pub fn of_former_link(mut self) -> Self {
@@ -86,10 +98,16 @@ impl Prepared {
             // The protocol of servers is their own code, and the timers in a schedule need their machine.
             Some(_) if self.runs_servers() && self.scenario.file.written_by().is_some() => self.with_former_engine(),
             _ if self.scenario.file.lenient => self,
-            Some(_) if self.protocol().former_behaviours.is_empty() => self,
+            Some(_) if self.protocol().is_external => self,
             Some(_) => self.with_best_fit(),
             None => self.with_recorded_digest(),
         }
+    }
+
+    /// Iterates over the former behaviours of the protocol, beginning with those that differ least.
+    fn former_behaviours(&self) -> impl Iterator<Item = FormerBehaviour> + use<> {
+        let of_parts = (!self.protocol().is_external).then_some(FORMER_PARTS);
+        of_parts.into_iter().chain(self.protocol().former_behaviours.iter().copied())
     }
 
     /// Returns how the engine of the release that has written this file ran it, if that can make a difference.
@@ -158,15 +176,15 @@ impl Prepared {
         let is_fifth = self.scenario.file.written_by() == Some(Revision::Fifth);
         let engines = [self.fifth_engine(), self.fourth_engine().filter(|_| !is_fifth)];
         let of_engine: Vec<FormerBehaviour> = engines.into_iter().flatten().filter(|_| can_run).collect();
-        if of_engine.is_empty() && self.protocol().former_behaviours.is_empty() {
+        if of_engine.is_empty() && self.protocol().is_external {
             return self;
         }
 
         // A failure that a corrected mistake has caused must not come back. Earlier behaviours had that mistake too.
         let is_planted = self.scenario.file.without_bugs().is_some();
-        let former = self.protocol().former_behaviours.iter().take_while(|former| is_planted || !former.is_mistake);
+        let former = self.former_behaviours().take_while(|former| is_planted || !former.is_mistake);
 
-        for behaviour in [None].into_iter().chain(of_engine.into_iter().chain(former.copied()).map(Some)) {
+        for behaviour in [None].into_iter().chain(of_engine.into_iter().chain(former).map(Some)) {
             self.former = behaviour;
             if self.run_from(seed, false).summary.digest == digest {
                 self.scenario.former = behaviour;
@@ -213,7 +231,7 @@ impl Prepared {
 
     fn with_best_fit(mut self) -> Self {
         let mut best = self.fit();
-        for &behaviour in self.protocol().former_behaviours {
+        for behaviour in self.former_behaviours() {
             if best == Fit::Whole {
                 break;
             }

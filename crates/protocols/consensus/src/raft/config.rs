@@ -21,8 +21,9 @@ pub struct Config {
     /// The maximum number of entries in one `AppendEntries`.
     pub batch: u32,
     /// The maximum number of `AppendEntries` with entries in flight to one follower. The count restarts at each
-    /// heartbeat. With 1, new entries wait and are sent as one batch (thesis, 10.2.2). Without a value, there is no
-    /// limit.
+    /// heartbeat. With 1, new entries wait and are sent as one batch. With more, each entry is sent once, unless the
+    /// follower reports a gap (pipelining; thesis, 10.2.2). Without a value, each message repeats all entries that are
+    /// not acknowledged.
     pub max_inflight: Option<u32>,
     /// Before a node starts an election in a new term, it asks the others whether it would win (thesis, 9.6).
     pub pre_vote: bool,

@@ -53,8 +53,8 @@
 //! - A follower that rejects `AppendEntries` reports where its log ends. The leader then skips the gap at once instead
 //!   of moving back one entry at a time.
 //! - A message carries up to `batch` entries. A follower that lags behind receives the next batch as soon as it has
-//!   acknowledged the previous one. New requests are sent at once, without waiting for earlier acknowledgements
-//!   (pipelining), up to `max_inflight` messages.
+//!   acknowledged the previous one. New requests are sent at once, together with all entries that are not
+//!   acknowledged yet.
 //!
 //! **Options in [`Config`].**
 //!
@@ -63,6 +63,7 @@
 //! | `pre_vote` | a node asks whether it would win before it starts an election | thesis, 9.6 |
 //! | `check_quorum` | a leader without a majority steps down; its followers ignore candidates | thesis, 6.2, 4.2.3 |
 //! | `fast_backtracking` | a rejection contains the conflicting term and its first index | the end of 5.3 |
+//! | `max_inflight` | batching with 1, and pipelining with more: each entry is sent once | thesis, 10.2.2 |
 //! | `lazy_append` | a leader sends entries before they are on its own disk | thesis, 10.2.1 |
 //! | `snapshot_every` | snapshots replace the start of the log | 7; thesis, 5 |
 //! | `reads` | `read-index` or `lease` instead of reads through the log | thesis, 6.4 |

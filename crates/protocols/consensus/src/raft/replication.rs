@@ -1,7 +1,7 @@
 //! Log replication (section 5.3).
 
-use crate::raft::{Bug, Change, Message, Raft, Role, Timer};
-use splitbrain_core::node::{Context, NodeId};
+use crate::raft::{Bug, Change, Message, Progress, Raft, Role, Timer};
+use splitbrain_core::node::{Context, NodeId, Revision};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 
 impl Raft {
@@ -39,13 +39,17 @@ impl Raft {
     }
 
     /// "Leaders send periodic heartbeats (AppendEntries RPCs that carry no log entries) to all followers in order to
-    /// maintain their authority." (5.2) Here a heartbeat also carries the entries that the follower lacks, which
-    /// repeats lost messages.
+    /// maintain their authority." (5.2) Here a heartbeat also carries the entries from `nextIndex` on, which repeats
+    /// lost messages. With pipelining, the follower rejects it instead, and the leader goes back.
     pub(super) fn send_heartbeats(&mut self, cx: &mut Context<Self>) {
         if let Role::Leader { progress, .. } = &mut self.role {
             progress.iter_mut().for_each(|follower| follower.inflight = 0);
         }
         self.replicate_to_all(cx);
+        // A follower must hear from its leader even if its pipeline is stuck.
+        if Self::pipelines(cx) {
+            self.send_bare_heartbeats(cx);
+        }
         self.repeat_round(cx);
         cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
     }
@@ -75,14 +79,26 @@ impl Raft {
         }
         let single = disk.last_index() > follower.next && cx.sometimes(cx.config().sometimes.single_entry);
         let (most, disk) = (if single { 1 } else { cx.config().batch }, cx.stable());
-        let message = Message::AppendEntries {
-            term: disk.term,
-            prev_index,
-            prev_term: disk.term_at(prev_index).expect("nextIndex lies within the leader's log"),
-            entries: disk.entries_after(prev_index, most).to_vec(),
-            leader_commit: self.commit,
-        };
-        cx.send(peer, message);
+        let prev_term = disk.term_at(prev_index).expect("nextIndex lies within the leader's log");
+        let entries = disk.entries_after(prev_index, most).to_vec();
+
+        // "The leader treats the next index for each follower optimistically" (thesis, 10.2.2).
+        if Self::pipelines_to(follower, cx) {
+            follower.next = Index(follower.next.0 + entries.len() as u64);
+        }
+
+        let (term, leader_commit) = (disk.term, self.commit);
+        cx.send(peer, Message::AppendEntries { term, prev_index, prev_term, entries, leader_commit });
+    }
+
+    fn pipelines(cx: &Context<Self>) -> bool {
+        cx.config().max_inflight.is_some_and(|most| most > 1) && cx.revision() > Revision::Fifth
+    }
+
+    /// Returns whether a follower gets each entry only once. Until the leader knows where their logs match, it cannot
+    /// expect that a message is accepted.
+    fn pipelines_to(follower: &Progress, cx: &Context<Self>) -> bool {
+        Self::pipelines(cx) && follower.matched > Index(0)
     }
 
     /// Figure 2, AppendEntries, receiver implementation, in the same order.
@@ -260,7 +276,8 @@ impl Raft {
             follower.matched = Index(0);
         }
 
-        let back = to.min(follower.next.previous());
+        // In a pipeline, a rejection means that an earlier message has not arrived.
+        let back = if Self::pipelines_to(follower, cx) { follower.matched } else { to.min(follower.next.previous()) };
         let next = back.max(follower.matched.next());
         let moved = next != follower.next;
         follower.next = next;
