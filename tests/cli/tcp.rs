@@ -54,6 +54,34 @@ fn one_chart_shows_what_loss_does_with_and_without_tcp() {
 }
 
 #[test]
+fn a_comparison_names_the_series_over_tcp_and_keeps_its_warm_up() {
+    let (ran, _) =
+        chart("mixed", "raft/like-etcd multi-paxos --compare --set duration=6s --vary loss=0.1 --seeds 0..1");
+    assert!(ran.out.contains("TCP only for raft/like-etcd") && ran.out.contains("measured from 5s"), "{}", ran.out);
+}
+
+/// The real NATS serves 95 %.
+#[test]
+fn a_connection_for_both_directions_resists_loss() {
+    let (_, found) = chart("duplex", "raft/like-nats --vary loss=0.2 --vary network.duplex=true,false --seeds 0..6");
+    assert!(found[0] > 0.85 && found[1] < 0.7, "{found:?}");
+}
+
+#[test]
+fn heartbeats_that_do_not_wait_behind_entries_keep_the_leader() {
+    let terms = |kinds: &str| -> u64 {
+        let changes = ["nodes=5", "loss=0.2", &format!("network.second_connection={kinds}")];
+        let ran = |seed| run("raft/like-etcd", &changes, &["--json", "--seed", seed]).json();
+        ["0", "1", "2"].map(|seed| ran(seed)["term_bumps"].as_u64().unwrap()).iter().sum()
+    };
+    let (apart, together) = (terms(r#"["AppendEntries"]"#), terms("[]"));
+    assert!(2 * apart < together, "{apart} and {together}");
+
+    let misspelled = run("raft/like-etcd", &[r#"network.second_connection=["Append"]"#, "duration=6s"], &[]);
+    assert!(misspelled.code == 5 && misspelled.out.contains("no node has sent `Append`"), "{}", misspelled.out);
+}
+
+#[test]
 fn a_killed_node_refuses_and_a_crashed_one_is_silent() {
     let patient = ["workload.timeout=5s", "network.forward=false"];
     let [killed, crashed] = ["kill", "crash"].map(|verb| outages(&format!("{verb} leader at 6s forever"), &patient));
@@ -125,6 +153,7 @@ fn keys_without_an_effect_are_refused() {
         let ran = run("raft", changes, &[]);
         assert!(ran.code == 2 && ran.err.contains(why), "{changes:?}: {}", ran.err);
     }
+    assert!(run("raft", &["forward=true"], &[]).err.contains("did you mean `network.forward`?"));
     assert!(run("raft", &["network.user_timeout=5s"], &[]).err.contains("has no effect without"));
 }
 
@@ -140,6 +169,17 @@ fn correct_protocols_pass_a_hunt_over_tcp() {
     for protocol in ["raft", "paxos", "multi-paxos", "two-phase-commit", "hash-ring", "hash-table"] {
         let line = format!("hunt {protocol} --set transport=tcp --seeds 0..2000 --no-shrink --quiet");
         let ran = in_folder(&folder("tcp-hunts"), &line);
+        assert_eq!(ran.code, 0, "{}", ran.out);
+    }
+}
+
+#[test]
+#[ignore = "a campaign: 500 seeds for each of three protocols"]
+fn correct_protocols_pass_a_hunt_with_other_connections() {
+    let second = r#"--set network.second_connection=["AppendEntries"] --set max_inflight=512"#;
+    for (protocol, more) in [("raft", second), ("multi-paxos", ""), ("two-phase-commit", "")] {
+        let line = format!("hunt {protocol} --set transport=tcp --set network.duplex=true {more} --seeds 0..500 -q");
+        let ran = in_folder(&folder("tcp-other-hunts"), &line);
         assert_eq!(ran.code, 0, "{}", ran.out);
     }
 }

@@ -73,6 +73,14 @@ pub struct NetworkConfig {
     /// it. Default: that of Linux, about 15 minutes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user_timeout: Option<Nanos>,
+    /// With `tcp`, whether two nodes use one connection for both directions, so that data carries acknowledgements.
+    /// That resists loss much better. Default: each direction has its own.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub duplex: bool,
+    /// With `tcp`, the kinds of messages that use a second connection, so that the others do not wait behind them:
+    /// `["AppendEntries"]`. `trace` shows the kinds.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub second_connection: Vec<String>,
     /// Whether a node forwards a request to the leader and passes the reply on, where it would redirect the client.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub forward: bool,
@@ -119,6 +127,8 @@ impl Default for NetworkConfig {
         NetworkConfig {
             transport: Transport::Messages,
             user_timeout: None,
+            duplex: false,
+            second_connection: Vec::new(),
             forward: false,
             processing: None,
             latency: Delay::Uniform(Span::new(Nanos::from_millis(1), Nanos::from_millis(10))),

@@ -168,6 +168,8 @@ pub struct AnyOutcome {
     pub requests: Requests,
     /// Empty unless the run counts its losses.
     pub replica_sets: Vec<Vec<NodeId>>,
+    /// The names in `network.second_connection` that no message has had.
+    pub idle_kinds: Vec<String>,
     pub recording: Option<Recording>,
     pub story: Option<Story>,
     /// The configurations of the nodes, with the counts of their planted bugs.

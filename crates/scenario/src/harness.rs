@@ -25,6 +25,10 @@ fn impossible_delivery(ScenarioFile { network, run, .. }: &ScenarioFile, harness
     let changed_message = run.draws.iter().position(|draw| matches!(draw, Draw::Message { .. }));
     let (key, why) = match (harness.runs_servers, changed_message) {
         (true, _) if network.forward => ("network.forward".into(), "real servers decide that: leave it out"),
+        (true, _) if network.duplex => ("network.duplex".into(), "real servers decide that: leave it out"),
+        (true, _) if !network.second_connection.is_empty() => {
+            ("network.second_connection".into(), "real servers decide that: leave it out")
+        }
         (true, _) if network.user_timeout.is_some() => {
             ("network.user_timeout".into(), "real servers set that on their sockets: leave it out")
         }

@@ -22,9 +22,17 @@ const CLIENTS: &str = "clients";
 
 impl crate::ScenarioFile {
     /// This is no error, so that a chart can vary the transport of a preset.
-    pub(crate) fn unused_user_timeout(&self) -> Option<&'static str> {
-        let is_unused = self.network.user_timeout.is_some() && self.network.transport != Transport::Tcp;
-        is_unused.then_some(r#"`network.user_timeout` has no effect without "transport": "tcp""#)
+    pub(crate) fn unused_keys_of_tcp(&self) -> Option<String> {
+        let NetworkConfig { transport, user_timeout, duplex, ref second_connection, .. } = self.network;
+        let keys = [
+            user_timeout.map(|_| "`network.user_timeout`"),
+            duplex.then_some("`network.duplex`"),
+            second_connection.first().map(|_| "`network.second_connection`"),
+        ];
+        let stated = Vec::from_iter(keys.into_iter().flatten());
+        let verb = if stated.len() == 1 { "has" } else { "have" };
+        let is_unused = transport != Transport::Tcp && !stated.is_empty();
+        is_unused.then(|| format!(r#"{} {verb} no effect without "transport": "tcp""#, stated.join(" and ")))
     }
 
     /// Returns whether the links carry packets. Real servers make their own connections, whatever the transport is.

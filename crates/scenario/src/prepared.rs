@@ -275,6 +275,10 @@ fn read_config(protocol: &ProtocolType, file: &ScenarioFile, found: &mut Vec<Pro
         {
             problem.message = format!("unknown key `{key}`: {hint}");
         } else if let ProblemKind::UnknownKey(key) = &problem.kind
+            && ["duplex", "forward", "processing", "second_connection", "user_timeout"].contains(&key.as_str())
+        {
+            problem.message = format!("unknown key `{key}`: did you mean `network.{key}`?");
+        } else if let ProblemKind::UnknownKey(key) = &problem.kind
             && let Some(ours) = nearest(key, ScenarioFile::KEYS).filter(|_| !problem.message.ends_with('?'))
         {
             problem.message += &format!("; did you mean `{ours}`, outside of `config`?");

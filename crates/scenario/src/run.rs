@@ -121,7 +121,8 @@ impl Prepared {
 
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
-        let AnyOutcome { mut summary, history, requests, replica_sets, recording, configs, story } = outcome;
+        let AnyOutcome { mut summary, history, requests, replica_sets, idle_kinds, recording, configs, story } =
+            outcome;
         summary.bugs = summed(configs.iter().flat_map(|config| (self.protocol().bugs_after_run)(&**config)));
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
         if self.harness().hides_leaders.is_some() {
@@ -154,6 +155,11 @@ impl Prepared {
         let excused = self.allows_idle_faults().then(|| std::mem::take(&mut summary.faults));
         let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
         summary.faults.extend(excused.into_iter().flatten());
+        if let (Some(kind), VerdictKind::Pass, Ending::Completed) = (idle_kinds.first(), verdict.kind, &summary.ending)
+        {
+            let why = format!("no node has sent `{kind}`, which `network.second_connection` names: see `trace`");
+            verdict = Verdict { kind: VerdictKind::Vacuous, reasons: vec![why], unmet: None };
+        }
         if let Some(unmet) =
             self.unavailable(&summary).filter(|_| verdict.kind.badness() <= VerdictKind::Vacuous.badness())
         {
@@ -250,10 +256,11 @@ impl Prepared {
     }
 
     fn delivery(&self) -> Delivery {
-        let NetworkConfig { transport, user_timeout, forward, processing, .. } = self.scenario.file.network;
+        let NetworkConfig { transport, user_timeout, duplex, forward, processing, .. } = self.scenario.file.network;
+        let second_connection = self.scenario.file.network.second_connection.clone();
         // Real servers make their own connections.
         let is_tcp = transport == Transport::Tcp && !self.harness().runs_servers;
-        Delivery { is_tcp, user_timeout, forwards: forward, processing }
+        Delivery { is_tcp, user_timeout, is_duplex: duplex, second_connection, forwards: forward, processing }
     }
 
     fn measured_sync(&self) -> Option<Draw> {

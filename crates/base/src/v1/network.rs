@@ -46,7 +46,7 @@ pub struct NetworkConfig {
 
 convert_struct!(NetworkConfig = inner::NetworkConfig {
     loss, duplication, corruption, order, bandwidth, queue, straggle, replay, zones; latency, overrides;
-    rtt, transport, user_timeout, forward, processing
+    rtt, transport, user_timeout, duplex, second_connection, forward, processing
 });
 
 /// Different properties for some links: in both directions `between` two sides, or in one direction `from` one side
@@ -99,10 +99,11 @@ impl Released for DiskConfig {
 
 /// Gives a network from released types what only its `former` value can have, unless the user has changed that.
 pub(super) fn restore_later_keys(network: &mut inner::NetworkConfig, former: &inner::NetworkConfig) {
-    let inner::NetworkConfig { transport, user_timeout, forward, processing, .. } = *former;
-    (network.transport, network.user_timeout) = (transport, user_timeout);
+    let inner::NetworkConfig { transport, user_timeout, duplex, forward, processing, .. } = *former;
+    (network.transport, network.user_timeout, network.duplex) = (transport, user_timeout, duplex);
     (network.forward, network.processing) = (forward, processing);
     network.rtt.clone_from(&former.rtt);
+    network.second_connection.clone_from(&former.second_connection);
 
     let unchanged = NetworkConfig::from_inner(former.clone()).to_inner();
     if network.latency == unchanged.latency {

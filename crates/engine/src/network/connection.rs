@@ -1,10 +1,10 @@
 //! One direction of a TCP connection between two nodes, or between a client and a node. Both of its ends are here.
 //!
 //! Each direction of a link has a connection of its own, as in etcd. Its receiver reads at once and never answers on
-//! it, so Linux delays no acknowledgement.
+//! it, so Linux delays no acknowledgement. With `network.duplex`, the two directions carry each other's.
 
 use splitbrain_core::node::Nanos;
-use splitbrain_tcp::{Ack, BUFFER, Block, DATA_TIMEOUT, HANDSHAKE_TIMEOUT, Receiver, Sender, syn_timeout};
+use splitbrain_tcp::{Ack, BUFFER, Block, DATA_TIMEOUT, DelayedAck, HANDSHAKE_TIMEOUT, Receiver, Sender, syn_timeout};
 use std::collections::VecDeque;
 
 /// What travels in a packet.
@@ -41,7 +41,7 @@ pub(crate) enum State {
 pub(crate) struct Written<M> {
     pub bytes: Block,
     pub message: M,
-    /// Its kind, if a fault selects by that.
+    /// Its kind, if the scenario selects by that.
     pub kind: Option<Box<str>>,
 }
 
@@ -55,6 +55,9 @@ pub(crate) struct Connection<M> {
     pub is_orphan: bool,
     pub sender: Sender,
     pub receiver: Receiver,
+    pub delayed_ack: DelayedAck,
+    /// When an acknowledgement leaves on its own, if one waits for data in the other direction.
+    pub ack_due: Option<Nanos>,
     /// The messages that the receiver has not read.
     pub unread: VecDeque<Written<M>>,
     written: u64,
@@ -71,6 +74,8 @@ impl<M> Connection<M> {
             is_orphan: false,
             sender: Sender::default(),
             receiver: Receiver::default(),
+            delayed_ack: DelayedAck::default(),
+            ack_due: None,
             unread: VecDeque::new(),
             written: 0,
             waiting_since: Nanos::ZERO,
@@ -126,6 +131,13 @@ impl<M> Connection<M> {
     pub fn read(&mut self) -> Option<M> {
         let arrived = self.receiver.rcv_nxt();
         self.unread.pop_front_if(|first| first.bytes.end <= arrived).map(|first| first.message)
+    }
+
+    /// Returns the acknowledgement for a packet that leaves the receiving end now.
+    #[inline]
+    pub fn acknowledgement(&mut self) -> Segment {
+        self.ack_due = None;
+        Segment::Ack(self.receiver.acknowledge())
     }
 
     /// Returns the next segment that the sending end may send now.

@@ -4,6 +4,7 @@ use crate::faults::plan::Ends;
 use crate::network::links::{Fate, Gone, Links};
 use crate::network::model::{LinkModel, ModelChange, NetworkModel};
 use crate::network::sides::Sides;
+use crate::observe::message_names::is_named;
 use crate::observe::trace::{Sent, kind_of_value};
 use crate::overrides::{Draws, End};
 use splitbrain_core::node::{Nanos, NodeId, Purpose};
@@ -193,7 +194,6 @@ impl Network {
     /// Does the same for a packet that has messages of these kinds.
     pub fn select_kinds(&mut self, kinds: &[&str]) {
         for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
-            let is_named = |kind: &str, name: &str| name == kind || kind.split(':').any(|part| part == name);
             changed.is_selected = kinds.iter().any(|kind| changed.kinds.iter().any(|name| is_named(kind, name)));
         }
     }

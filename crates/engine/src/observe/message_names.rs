@@ -28,6 +28,11 @@ pub fn kind_of(text: &str) -> &str {
     &text[..end]
 }
 
+/// Returns whether a user's name selects a kind: `Vote` and `g1` both select `g1:Vote`.
+pub(crate) fn is_named(kind: &str, name: &str) -> bool {
+    name == kind || kind.split(':').any(|part| part == name)
+}
+
 /// Returns the kind of a value without formatting all of it.
 pub fn kind_of_value(value: &impl fmt::Debug) -> String {
     /// Stops the formatting at the first character that cannot belong to the kind.

@@ -6,7 +6,7 @@ pub mod coverage;
 mod event;
 pub mod liveness;
 pub(crate) mod measures;
-mod message_names;
+pub(crate) mod message_names;
 pub(crate) mod refusals;
 pub mod requests;
 pub mod service;

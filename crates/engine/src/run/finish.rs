@@ -52,7 +52,7 @@ impl TimedRun<'_> {
         if let Some(events) = workload_events {
             outcome.history.end_workload(events);
         }
-        AnyOutcome { requests, replica_sets, ..outcome }
+        AnyOutcome { requests, replica_sets, idle_kinds: self.transport.streams.idle_kinds(), ..outcome }
     }
 
     /// Summarizes the run up to now.
@@ -172,6 +172,7 @@ impl Cluster {
             configs,
             requests: Requests::default(),
             replica_sets: Vec::new(),
+            idle_kinds: Vec::new(),
         }
     }
 
@@ -205,6 +206,7 @@ impl AnyOutcome {
         record_ending(&ending, recording.as_mut());
         AnyOutcome {
             replica_sets: Vec::new(),
+            idle_kinds: Vec::new(),
             summary: Summary::of_nothing(ending),
             history: AnyHistory::new(Vec::new(), operations),
             recording,

@@ -1,14 +1,14 @@
 //! The packets and timers of the transport `tcp`. A machine handles them even while its node is paused or slow.
 
 use crate::network::client_cuts::Direction;
-use crate::network::connection::{Segment, State};
+use crate::network::connection::{Connection, Segment, State};
 use crate::overrides::End;
 use crate::run::event::Event;
 use crate::run::queue::Key;
 use crate::run::streams::{Packet, Stream};
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::{Nanos, Outcome};
-use splitbrain_tcp::{Block, MSS};
+use splitbrain_tcp::{ACK_DELAY, Block, MSS};
 
 impl TimedRun<'_> {
     #[inline(never)]
@@ -40,7 +40,7 @@ impl TimedRun<'_> {
             }
             // "If the connection does not exist, then a reset is sent in response to any incoming segment except
             // another reset" (RFC 9293, section 3.5.2).
-            Segment::Syn | Segment::Data { .. } => self.transport.send_packet(now, stream, Segment::Reset),
+            Segment::Syn | Segment::Data { .. } => _ = self.transport.send_packet(now, stream, Segment::Reset),
             Segment::Reset if connection.state == State::Closed => {}
             Segment::Reset if connection.state == State::Established => self.break_connection(stream, "is reset"),
             Segment::Reset => self.break_connection(stream, "is refused"),
@@ -71,8 +71,9 @@ impl TimedRun<'_> {
     fn on_data(&mut self, key: Key, number: u32, bytes: Block, stamp: Nanos) {
         let now = self.cluster.now;
         let stream = &mut self.transport.streams.all[number as usize];
-        stream.connection.receiver.on_segment(bytes, stamp);
-        let ack = stream.connection.receiver.acknowledge();
+        let Connection { receiver, delayed_ack, .. } = &mut stream.connection;
+        let arrival = receiver.on_segment(bytes, stamp);
+        let may_wait = delayed_ack.on_data(arrival, receiver, now);
 
         // Faults can react between two steps, so each further message is an event of its own. None may overtake those.
         let first = (stream.queued_at != Some(now)).then(|| stream.connection.read()).flatten();
@@ -80,7 +81,14 @@ impl TimedRun<'_> {
             stream.queued_at = Some(now);
             self.transport.queue.push(now, message);
         }
-        self.transport.send_packet(now, number, Segment::Ack(ack));
+
+        if !may_wait {
+            let ack = stream.connection.acknowledgement();
+            self.transport.send_packet(now, number, ack);
+        } else if stream.connection.ack_due.is_none() {
+            stream.connection.ack_due = Some(now + ACK_DELAY);
+            self.transport.queue.push(now + ACK_DELAY, Event::StreamTimer { stream: number });
+        }
 
         match first {
             Some(message) if self.all_idle() => self.take_place(key, message),
@@ -91,6 +99,8 @@ impl TimedRun<'_> {
 
     #[inline(never)]
     pub fn on_stream_timer(&mut self, number: u32) {
+        self.send_delayed_ack(number);
+
         let (now, streams) = (self.cluster.now, &mut self.transport.streams);
         let Stream { from, to, ref mut connection, ref mut wakes_at, .. } = streams.all[number as usize];
         if wakes_at.take_if(|wakes_at| *wakes_at <= now).is_none() || connection.retries_at().is_none() {
@@ -107,6 +117,16 @@ impl TimedRun<'_> {
         }
         self.transport.transmit(now, number);
         self.discard_lost_messages();
+    }
+
+    /// Sends an acknowledgement that has waited in vain for data in the other direction.
+    fn send_delayed_ack(&mut self, number: u32) {
+        let (now, connection) = (self.cluster.now, &mut self.transport.streams.all[number as usize].connection);
+        if connection.is_accepted && connection.ack_due.is_some_and(|due| due <= now) {
+            connection.delayed_ack.on_expired();
+            let ack = connection.acknowledgement();
+            self.transport.send_packet(now, number, ack);
+        }
     }
 
     /// Loses the messages of a connection. A client that waits on it learns of that at once.
@@ -165,9 +185,10 @@ impl TimedRun<'_> {
         };
 
         // After a probe comes a timeout. The window then grows by at least one segment in each round trip.
-        let recovery = |Stream { connection, .. }: &Stream| {
+        let recovery = |Stream { connection, reverse, .. }: &Stream| {
+            let round_trip = self.setup.exchange + reverse.map_or(Nanos::ZERO, |_| ACK_DELAY);
             let rounds = (2 * connection.backlog() / MSS).isqrt() + 2;
-            Some(connection.retries_at()? + connection.sender.rto() + self.setup.exchange * rounds)
+            Some(connection.retries_at()? + connection.sender.rto() + round_trip * rounds)
         };
         self.transport.streams.all.iter().filter(is_intact).filter_map(recovery).max().unwrap_or_default()
     }

@@ -77,12 +77,16 @@ pub struct Setup {
 }
 
 /// The keys of `network` that are the same for all links.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Delivery {
     /// Whether the engine puts messages into TCP connections.
     pub is_tcp: bool,
     /// `network.user_timeout`.
     pub user_timeout: Option<Nanos>,
+    /// `network.duplex`.
+    pub is_duplex: bool,
+    /// `network.second_connection`.
+    pub second_connection: Vec<String>,
     /// `network.forward`.
     pub forwards: bool,
     /// `network.processing`.

@@ -7,9 +7,11 @@ use crate::cluster::transport::Sending;
 use crate::network::client_cuts::Direction;
 use crate::network::connection::{Connection, Segment, State};
 use crate::network::links::Fate;
+use crate::observe::message_names::is_named;
 use crate::observe::trace::{Sent, kind_of_value};
 use crate::overrides::End;
 use crate::run::event::Event;
+use crate::run::setup::Delivery;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
@@ -22,7 +24,9 @@ pub(super) struct Stream {
     pub from: End,
     pub to: End,
     pub connection: Connection<Event>,
-    /// The number of messages so far.
+    /// The stream in the other direction, if both share their connection.
+    pub reverse: Option<u32>,
+    /// The number of messages so far. The first connection of a link counts those of both.
     pub messages: u64,
     /// The request whose reply a client expects from this node.
     pub awaited: Option<RequestId>,
@@ -48,6 +52,19 @@ pub(super) struct Host {
     pub is_killed: bool,
 }
 
+/// Which of the connections of a link a stream is.
+#[derive(Clone, Copy)]
+enum Lane {
+    First,
+    Second,
+}
+
+/// A name in `network.second_connection`.
+struct SecondKind {
+    name: String,
+    was_sent: bool,
+}
+
 #[derive(Default)]
 pub(crate) struct PacketCounts {
     pub sent: u64,
@@ -67,14 +84,30 @@ pub(crate) struct Streams {
     /// The messages of broken connections, which the nodes still keep.
     pub(super) lost: Vec<Event>,
     pub(super) user_timeout: Option<Nanos>,
+    is_duplex: bool,
+    second_kinds: Vec<SecondKind>,
     /// Whether a fault selects kinds of messages.
     pub(super) tells_kinds: bool,
     pub counts: PacketCounts,
 }
 
 impl Streams {
-    pub fn new(nodes: u32, user_timeout: Option<Nanos>, tells_kinds: bool) -> Self {
-        Streams { hosts: vec![Host::default(); nodes as usize], user_timeout, tells_kinds, ..Streams::default() }
+    pub fn new(nodes: u32, delivery: &Delivery, tells_kinds: bool) -> Self {
+        let Delivery { user_timeout, is_duplex, ref second_connection, .. } = *delivery;
+        let second_kinds = second_connection.iter().map(|name| SecondKind { name: name.clone(), was_sent: false });
+        let (hosts, second_kinds) = (vec![Host::default(); nodes as usize], second_kinds.collect());
+        Streams { hosts, user_timeout, is_duplex, second_kinds, tells_kinds, ..Streams::default() }
+    }
+
+    /// Notes a message of this kind, and returns whether it takes the second connection.
+    fn is_second(&mut self, kind: &str) -> bool {
+        let named = self.second_kinds.iter_mut().filter(|second| is_named(kind, &second.name));
+        named.map(|second| second.was_sent = true).count() > 0
+    }
+
+    /// Returns the names in `network.second_connection` that no message has had.
+    pub fn idle_kinds(&self) -> Vec<String> {
+        self.second_kinds.iter().filter(|second| !second.was_sent).map(|second| second.name.clone()).collect()
     }
 
     #[inline]
@@ -112,12 +145,17 @@ impl TimedTransport {
     /// Returns the number of the stream from one end to another.
     #[inline]
     pub(super) fn stream(&mut self, from: End, to: End) -> u32 {
-        let key = key_of(from) << 32 | key_of(to);
-        self.streams.numbers.get(&key).copied().unwrap_or_else(|| self.add_stream(key, from, to))
+        self.stream_in(Lane::First, from, to)
+    }
+
+    #[inline]
+    fn stream_in(&mut self, lane: Lane, from: End, to: End) -> u32 {
+        let key = (lane as u64) << 63 | key_of(from) << 32 | key_of(to);
+        self.streams.numbers.get(&key).copied().unwrap_or_else(|| self.add_stream(key, lane, from, to))
     }
 
     #[cold]
-    fn add_stream(&mut self, key: u64, from: End, to: End) -> u32 {
+    fn add_stream(&mut self, key: u64, lane: Lane, from: End, to: End) -> u32 {
         // A cluster begins connected. Only a crash or a broken connection makes a handshake necessary.
         let mut connection = Connection::closed();
         let has_crashed = |end| matches!(end, End::Node(node) if self.streams.hosts[node.index()].has_crashed);
@@ -131,6 +169,7 @@ impl TimedTransport {
             from,
             to,
             connection,
+            reverse: None,
             messages: 0,
             awaited,
             wakes_at,
@@ -138,6 +177,10 @@ impl TimedTransport {
             last_arrivals,
         });
         self.streams.numbers.insert(key, number);
+
+        if let (End::Node(_), End::Node(_), true) = (from, to, self.streams.is_duplex) {
+            self.streams.all[number as usize].reverse = Some(self.stream_in(lane, to, from));
+        }
         number
     }
 
@@ -163,12 +206,17 @@ impl TimedTransport {
         id: MessageId,
         message: &dyn AnyMessage,
     ) -> Sending {
-        let stream = self.stream(End::Node(from), End::Node(to));
+        let mut stream = self.stream(End::Node(from), End::Node(to));
         self.streams.all[stream as usize].messages += 1;
         self.network.traffic.sent += 1;
 
         let number = self.streams.all[stream as usize].messages;
-        let kind = self.streams.tells_kinds.then(|| Box::from(&*kind_of_value(&message)));
+        let needs_kind = self.streams.tells_kinds || !self.streams.second_kinds.is_empty();
+        let kind: Option<Box<str>> = needs_kind.then(|| kind_of_value(&message).into());
+        if kind.as_deref().is_some_and(|kind| self.streams.is_second(kind)) {
+            stream = self.stream_in(Lane::Second, End::Node(from), End::Node(to));
+        }
+
         if self.write(now, stream, Event::Deliver(Envelope { from, to, number, message: id }), message.size(), kind) {
             return Sending { fate: Sent::OnItsWay, number, copies: 1 };
         }
@@ -233,7 +281,10 @@ impl TimedTransport {
     #[inline]
     pub(super) fn transmit(&mut self, now: Nanos, stream: u32) {
         while let Some(segment) = self.streams.all[stream as usize].connection.next_segment(now) {
-            self.send_packet(now, stream, segment);
+            let arrival = self.send_packet(now, stream, segment);
+            if let (Some(reverse), Segment::Data { .. }) = (self.streams.all[stream as usize].reverse, segment) {
+                self.piggyback(now, reverse, arrival);
+            }
         }
 
         // Most timers never expire, so an earlier event that is still queued stands in for this one.
@@ -246,33 +297,46 @@ impl TimedTransport {
         }
     }
 
-    #[inline]
-    pub(super) fn send_packet(&mut self, now: Nanos, stream: u32, segment: Segment) {
-        let Stream { from, to, ref connection, .. } = self.streams.all[stream as usize];
-        let packet = Packet { stream, incarnation: connection.incarnation, segment };
-        let (from, to) = if segment.is_from_sender() { (from, to) } else { (to, from) };
-        self.streams.counts.sent += 1;
+    /// Lets a packet of the other direction acknowledge a stream. The acknowledgement shares its fate.
+    fn piggyback(&mut self, now: Nanos, stream: u32, arrival: Option<Nanos>) {
+        let connection = &mut self.streams.all[stream as usize].connection;
+        if !connection.is_accepted {
+            return;
+        }
 
-        let (End::Node(sender), End::Node(receiver), true) = (from, to, self.network.are_links_plain) else {
-            return self.send_packet_slow(now, from, to, packet);
-        };
-        match self.network.plain_fate(now, sender, receiver) {
-            Some(at) => self.queue_packet(at, packet),
-            None => self.streams.counts.lost += 1,
+        connection.delayed_ack.on_data_sent(now);
+        let packet = Packet { stream, incarnation: connection.incarnation, segment: connection.acknowledgement() };
+        if let Some(at) = arrival {
+            self.queue_packet(at, packet);
         }
     }
 
-    #[inline(never)]
-    fn send_packet_slow(&mut self, now: Nanos, from: End, to: End, packet: Packet) {
-        let fate = self.fate_of_packet(now, from, to, &packet);
-        let Some((fate, Ok(at))) = fate.map(|fate| (fate, fate.arrives)) else {
-            return self.streams.counts.lost += 1;
-        };
+    /// Returns when the packet arrives, unless it is lost.
+    #[inline]
+    pub(super) fn send_packet(&mut self, now: Nanos, stream: u32, segment: Segment) -> Option<Nanos> {
+        let Stream { from, to, ref connection, .. } = self.streams.all[stream as usize];
+        let packet = Packet { stream, incarnation: connection.incarnation, segment };
+        let (from, to) = if segment.is_from_sender() { (from, to) } else { (to, from) };
 
-        self.queue_packet(at, packet);
+        let arrival = match (from, to) {
+            (End::Node(from), End::Node(to)) if self.network.are_links_plain => {
+                self.network.plain_fate(now, from, to).map(|at| self.queue_packet(at, packet))
+            }
+            _ => self.send_packet_slow(now, from, to, packet),
+        };
+        self.streams.counts.sent += 1;
+        self.streams.counts.lost += u64::from(arrival.is_none());
+        arrival
+    }
+
+    #[inline(never)]
+    fn send_packet_slow(&mut self, now: Nanos, from: End, to: End, packet: Packet) -> Option<Nanos> {
+        let fate = self.fate_of_packet(now, from, to, &packet)?;
+        let arrival = self.queue_packet(fate.arrives.ok()?, packet);
         for at in fate.copy_arrives.into_iter().chain(fate.replayed) {
             self.queue.push(at, Event::Packet { place: self.streams.keep(packet) });
         }
+        Some(arrival)
     }
 
     /// Returns `None` if the link is cut.
@@ -298,13 +362,14 @@ impl TimedTransport {
 
     /// The packets of a connection take one path, so they keep their order whatever their latencies are.
     #[inline]
-    fn queue_packet(&mut self, at: Nanos, packet: Packet) {
+    fn queue_packet(&mut self, at: Nanos, packet: Packet) -> Nanos {
         let stream = &mut self.streams.all[packet.stream as usize];
         let last = &mut stream.last_arrivals[usize::from(packet.segment.is_from_sender())];
         *last = at.max(*last);
 
         let at = *last;
         self.queue.push(at, Event::Packet { place: self.streams.keep(packet) });
+        at
     }
 
     /// Notes whether an outage that hits a node spares its machine. `is_up` says that it has no other outage.

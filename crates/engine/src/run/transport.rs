@@ -97,9 +97,9 @@ impl TimedTransport {
         let Setup { network, nodes, seed, .. } = setup;
         let (nodes, seed, sync) = (*nodes, *seed, setup.disk.sync);
         let (count, askers) = (nodes as usize, clients as usize + guests);
-        let Delivery { is_tcp, user_timeout, forwards, processing } = setup.delivery;
+        let Delivery { is_tcp, forwards, processing, .. } = setup.delivery;
         let selects = |fault: &Fault| matches!(&fault.kind, Kind::Degrade(degrade) if !degrade.messages.is_empty());
-        let streams = || Streams::new(nodes, user_timeout, setup.faults.iter().any(selects));
+        let streams = || Streams::new(nodes, &setup.delivery, setup.faults.iter().any(selects));
         TimedTransport {
             queue: Queue::default(),
             network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network), is_tcp),
