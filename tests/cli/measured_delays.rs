@@ -46,8 +46,20 @@ fn syncs_have_the_percentiles_that_are_given() {
 fn syncs_have_the_quantiles_of_their_histogram() {
     assert_percentiles(&with_histogram("histogram", HISTOGRAM), &[("p50", 2.0), ("p90", 6.0), ("p99", 7.8)]);
 
-    let of_round_trips = HISTOGRAM.replace("wal_fsync_duration", "peer_round_trip_time");
-    assert_percentiles(&with_histogram("round-trips", &of_round_trips), &[("p50", 1.0), ("p90", 3.0)]);
+    for name in ["peer_round_trip_time", "peer_roundtrip", "rtt"] {
+        let of_round_trips = HISTOGRAM.replace("wal_fsync_duration", name);
+        assert_percentiles(&with_histogram("round-trips", &of_round_trips), &[("p50", 1.0), ("p90", 3.0)]);
+    }
+
+    let with_exemplar = HISTOGRAM.replace("} 800000", r#"} 800000 # {trace_id="a"} 0.003"#);
+    assert_percentiles(&with_histogram("exemplar", &with_exemplar), &[("p90", 6.0)]);
+}
+
+#[test]
+fn observations_beyond_all_bounds_are_named() {
+    let ran = with_histogram("tail", &HISTOGRAM.replace("0.008\"} 1e+06", "0.008\"} 900000"));
+    assert!(ran.err.contains("100000 of 1000000 observations exceed all bounds, and count as 8ms"), "{}", ran.err);
+    assert_eq!(with_histogram("no-tail", HISTOGRAM).err, "");
 }
 
 #[test]
@@ -84,6 +96,7 @@ fn impossible_percentiles_are_refused() {
     for (latency, why) in [
         ("{ p99: 5ms }", "expected at least two"),
         ("{ p50: 5ms, p99: 2ms }", "`p99` is 2ms, expected at least `p50`, 5ms"),
+        (r#"{ "50%": 1ms, "99%": 5ms }"#, "or one such as `p50`"),
         ("{ p50: 5ms, median: 5ms }", "the same percentile"),
         ("{ p50: 1ms, p99: 5ms, mean: 2ms }", "unknown key `mean`"),
         ("{ p50: 1ms, p99: 5ms, max: 2ms }", "`max` is 2ms"),

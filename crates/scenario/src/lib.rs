@@ -50,7 +50,7 @@ pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use interned::Name;
 pub use limits::Expectations;
 pub use load::{Scenario, Strict, id_of};
-pub use measured::{DiskSettings, SyncTime};
+pub use measured::{DiskSettings, SyncTime, has_round_trips};
 pub use names::check_catchers;
 pub use open_load::{USUAL_DEADLINE, USUAL_RATE};
 pub use options::{Observations, Repeat, RunOptions};

@@ -6,6 +6,7 @@ mod percentiles;
 pub(crate) use histogram::Histogram;
 pub(crate) use percentiles::Percentiles;
 
+use crate::ScenarioFile;
 use crate::load::read;
 use crate::syntax::Object;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -93,9 +94,33 @@ pub(crate) fn check(delay: &Delay) -> Result<(), (String, String)> {
     }
 }
 
+/// Names the histograms that say nothing about their slowest observations.
+pub(crate) fn warnings(ScenarioFile { network, disk, .. }: &ScenarioFile) -> Vec<String> {
+    let mut delays = vec![("network.latency", &network.latency)];
+    delays.extend(
+        network.overrides.iter().filter_map(|links| Some(("network.overrides", links.network.latency.as_ref()?))),
+    );
+    if let SyncTime::Drawn(delay) = &disk.sync {
+        delays.push(("disk.sync", delay));
+    }
+
+    let warning = |(key, delay): (&str, &Delay)| {
+        let Delay::Histogram(text) = delay else { return None };
+        Some(format!("`{key}`: {}", Histogram::parse(text).ok()?.cut_tail()?))
+    };
+    delays.into_iter().filter_map(warning).collect()
+}
+
+/// Returns whether the text of a histogram has round trips, of which a delay takes half.
+pub fn has_round_trips(histogram: &str) -> bool {
+    Histogram::parse(histogram).is_ok_and(|histogram| histogram.has_round_trips)
+}
+
 /// Names the form of a delay that is only percentiles, or only the text of a histogram.
 pub(crate) fn expand(delay: &mut Value) {
-    let has_percentile = |keys: &Object| keys.keys().any(|key| percentiles::share_of(key).is_some());
+    // Keys such as `50%` and `0.5` are refused later, with the form that works.
+    let is_percentile = |key: &String| percentiles::share_of(key).is_some() || key.starts_with(char::is_numeric);
+    let has_percentile = |keys: &Object| keys.keys().any(is_percentile);
     match delay {
         Value::Object(keys) if has_percentile(keys) => *delay = json!({ "percentiles": keys }),
         Value::String(text) if text.contains("le=") => *delay = json!({ "histogram": text }),

@@ -37,6 +37,15 @@ impl ScenarioFile {
         let earliest = |fault: &Fault| fault.timing.at.or(fault.timing.every).map_or(Nanos::ZERO, |span| span.min);
         self.faults.iter().map(earliest).fold(Nanos(self.run.length.0 / WARM_UP_PARTS), Nanos::min)
     }
+
+    /// Names a fault whose harm the figures may leave out.
+    pub(crate) fn warning_of_early_fault(&self) -> Option<String> {
+        let warm_up = self.workload.warm_up.filter(|_| !self.is_generated())?;
+        let at = self.faults.iter().filter_map(|fault| fault.timing.at).map(|at| at.min).min()?;
+        let advice = format!("to count its harm, move the fault or write `--set warm_up={at}`");
+        (Nanos::ZERO < at && at < warm_up)
+            .then(|| format!("a fault at {at} is within the warm-up of {warm_up}: {advice}"))
+    }
 }
 
 /// Says why no open load can replace the clients of a scenario.

@@ -218,13 +218,15 @@ impl Runnable for Prepared {
         // A scenario that names its checks is vacuous if one of them is off.
         let expects_all = self.scenario.file.expect.holds.iter().any(|check| check == "all");
         let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
-        let others = others.into_iter().chain([self.scenario.file.unused_user_timeout()]).flatten().map(str::to_owned);
+        let others = others.into_iter().flatten().map(str::to_owned).chain(self.scenario.file.unused_keys_of_tcp());
         self.unused_options()
             .into_iter()
             .chain(others)
             .chain(self.equal_timeouts())
             .chain(crate::regions::warnings(&self.scenario.file))
             .chain(self.declared.file.warning_of_rare_failures())
+            .chain(self.declared.file.warning_of_early_fault())
+            .chain(crate::measured::warnings(&self.scenario.file))
             .chain(self.remarks())
             .chain(self.warning_of_migration())
             .collect()

@@ -1,6 +1,7 @@
 //! One histogram in the text format of Prometheus. Its quantiles are those of `histogram_quantile`.
 
 use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::Nanos;
 
 const EXAMPLE: &str = r#"`fsync_seconds_bucket{le="0.002"} 120`"#;
 
@@ -35,6 +36,8 @@ struct Sample<'t> {
 pub(crate) struct Histogram {
     /// In ascending order, with bounds in nanoseconds. The last bound is infinite.
     buckets: Vec<Bucket>,
+    /// Whether the bounds were halved, because a delay is one way.
+    pub has_round_trips: bool,
 }
 
 impl Histogram {
@@ -48,10 +51,11 @@ impl Histogram {
             let Sample { name, labels, le, value } = Sample::parse(text).ok_or_else(unreadable)?;
             let (metric, part) = name.rsplit_once('_').ok_or_else(unreadable)?;
 
-            if *series.get_or_insert_with(|| (metric, labels.clone())) != (metric, labels) {
-                return Err(wrong(
-                    "found a second histogram, expected the lines of one metric with one set of labels".into(),
-                ));
+            let first = series.get_or_insert_with(|| (metric, labels.clone()));
+            if (first.0, &first.1) != (metric, &labels) {
+                let [first, second] = [(first.0, &first.1), (metric, &labels)]
+                    .map(|(name, labels)| format!("`{name}{{{}}}`", labels.join(",")));
+                return Err(wrong(format!("found a second histogram, {second}: keep only the lines of {first}")));
             }
             match (part, le.and_then(|le| le.parse::<f64>().ok()).filter(|le| *le >= 0.0)) {
                 ("bucket", Some(le)) => buckets.push(Bucket { line, le, count: value }),
@@ -64,9 +68,18 @@ impl Histogram {
         buckets.compact_sort_by(|one, other| one.le.total_cmp(&other.le));
         check_counts(&buckets, total)?;
 
-        let scale = nanos_in_unit(series.map_or("", |(metric, _)| metric))?;
+        let metric = series.map_or("", |(metric, _)| metric);
+        let has_round_trips = metric.replace('_', "").contains("roundtrip") || metric.split('_').any(|it| it == "rtt");
+        let scale = nanos_in_unit(metric)? / if has_round_trips { 2.0 } else { 1.0 };
         buckets.iter_mut().for_each(|bucket| bucket.le *= scale);
-        Ok(Histogram { buckets })
+        Ok(Histogram { buckets, has_round_trips })
+    }
+
+    /// Says how many observations lie beyond the highest bound, if any do.
+    pub fn cut_tail(&self) -> Option<String> {
+        let [.., highest, last] = self.buckets[..] else { return None };
+        let (beyond, all, bound) = (last.count - highest.count, last.count, Nanos(highest.le as u64));
+        (beyond > 0.0).then(|| format!("{beyond} of {all} observations exceed all bounds, and count as {bound}"))
     }
 
     /// Returns a quantile in nanoseconds. The observations of a bucket are spread evenly over it, and those beyond the
@@ -100,31 +113,29 @@ fn check_counts(buckets: &[Bucket], total: Option<f64>) -> Result<(), String> {
         [.., last] if last.le.is_finite() => {
             Err(r#"it ends too early: expected a last bucket with `le="+Inf"`"#.into())
         }
-        [.., last] if total.is_some_and(|total| total != last.count) => {
-            Err(format!("line {}: found the count {}, expected that of `_count`", last.line, last.count))
+        [.., Bucket { line, count, .. }] if total.is_some_and(|total| total != count) => {
+            Err(format!("line {line}: found the count {count}, expected that of `_count`, {}", total.unwrap_or(count)))
         }
         [.., highest, _] if highest.count > 0.0 => Ok(()),
         _ => Err("no bucket with a finite bound has an observation, expected at least one".to_owned()),
     }
 }
 
-/// A delay is one way, so a round trip counts half.
 fn nanos_in_unit(metric: &str) -> Result<f64, String> {
     let (_, nanos) = UNITS.iter().find(|(ending, _)| metric.ends_with(ending)).ok_or_else(|| {
         format!("the name `{metric}` has no unit: expected one that ends like `{metric}_seconds` or `_milliseconds`")
     })?;
-    let is_round_trip = metric.contains("round_trip") || metric.split('_').any(|word| word == "rtt");
-    Ok(if is_round_trip { nanos / 2.0 } else { *nanos })
+    Ok(*nanos)
 }
 
 impl<'t> Sample<'t> {
-    /// Reads `name{label="value",…} value`. A timestamp may follow.
+    /// Reads `name{label="value",…} value`. A timestamp may follow, and an exemplar of OpenMetrics.
     fn parse(line: &'t str) -> Option<Self> {
         let (name, mut rest) = line.split_at(line.find(['{', ' ', '\t'])?);
         let (mut labels, mut le) = (Vec::new(), None);
-        if let Some((inside, after)) = rest.strip_prefix('{').and_then(|rest| rest.rsplit_once('}')) {
+        if let Some(inside) = rest.trim_start().strip_prefix('{') {
             let mut inside = inside.trim_start();
-            while !inside.is_empty() {
+            while !inside.starts_with('}') {
                 let (label, later) = first_label(inside)?;
                 match label.strip_prefix("le=") {
                     Some(bound) => le = Some(bound.trim_matches('"')),
@@ -132,10 +143,14 @@ impl<'t> Sample<'t> {
                 }
                 inside = later.trim_start_matches([',', ' ']);
             }
-            rest = after;
+            rest = &inside[1..];
         }
 
-        let numbers: Vec<f64> = rest.split_whitespace().map(|word| word.parse().ok()).collect::<Option<_>>()?;
+        let numbers: Vec<f64> = rest
+            .split_whitespace()
+            .take_while(|word| *word != "#")
+            .map(|word| word.parse().ok())
+            .collect::<Option<_>>()?;
         let ([value] | [value, _]) = numbers[..] else { return None };
         (value.is_finite() && value >= 0.0).then_some(Sample { name, labels, le, value })
     }

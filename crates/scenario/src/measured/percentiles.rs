@@ -48,7 +48,10 @@ impl<'k> Percentiles<'k> {
             }
         }
         if points.len() < 2 {
-            return Err(r#"expected at least two, such as { "p50": "2ms", "p99": "20ms" }"#.to_owned());
+            return Err(
+                r#"expected at least two besides the minimum and the maximum, such as { "p50": "2ms", "p99": "20ms" }"#
+                    .to_owned(),
+            );
         }
 
         points.compact_sort_by(|one, other| one.deviate.total_cmp(&other.deviate));
