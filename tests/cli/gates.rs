@@ -1,11 +1,12 @@
 //! Figures that decide an exit code: limits on metrics in `expect`, and the targets of charts.
 
 use crate::charting::in_folder;
-use crate::{Ran, folder, splitbrain};
+use crate::{Ran, file, folder, splitbrain};
 use serde_json::json;
 
 /// Two of three nodes are down for 3 of the 8 measured seconds. A request can wait for one of them.
 const OUTAGE: &str = r#"faults=["crash n1,n2 at 4s for 3s"]"#;
+const GATED: &str = "protocol: raft\nnodes: 3\nexpect: { availability-at-least: 99% }\n";
 
 fn with_limit(command: &str, protocol: &str, limit: &str, more: &[&str]) -> Ran {
     let limit = format!("expect.{limit}");
@@ -46,8 +47,33 @@ fn a_sweep_keeps_a_limit_and_a_swarm_says_that_it_does_not() {
     let seeds = ["--set", OUTAGE, "--seeds", "0..3"];
     assert_eq!(with_limit("sweep", "raft", "availability-at-least=99%", &seeds).code, 1);
 
-    let ran = with_limit("run", "raft", "availability-at-least=99%", &["--set", OUTAGE, "--swarm"]);
+    let ran = splitbrain(&["run", &file("gated-swarm", GATED), "--set", OUTAGE, "--swarm"]);
     assert!(ran.code != 1 && ran.err.contains("set aside") && ran.err.contains("availability-at-least"), "{}", ran.err);
+
+    for (command, more) in [("run", "--swarm"), ("hunt", "--quiet")] {
+        let ran = with_limit(command, "raft", "latency-p99-at-most=1ms", &[more]);
+        assert!(ran.code == 2 && ran.err.contains("use `sweep`"), "{}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn a_chart_takes_a_scenario_whose_limit_brings_the_open_load() {
+    let path = file("gated-chart", GATED);
+    for metric in ["availability", "messages"] {
+        let line =
+            format!("chart {path} --set duration=1s --vary loss=0,0.1 --measure {metric} --seeds 0..1 --scale 1");
+        let ran = in_folder(&folder("gated-chart"), &line);
+        assert_eq!(ran.code, 0, "{}", ran.err);
+    }
+}
+
+#[test]
+fn a_fault_within_the_warm_up_is_named() {
+    let [early, late] = ["2s", "6s"].map(|at| {
+        let faults = format!(r#"faults=["crash all at {at} for 1s"]"#);
+        splitbrain(&["run", "raft/like-etcd", "--set", "duration=10s", "--set", &faults]).err
+    });
+    assert!(early.contains("a fault at 2s is within the warm-up of 5s") && late.is_empty(), "{early}{late}");
 }
 
 #[test]
@@ -56,6 +82,7 @@ fn a_limit_that_cannot_be_judged_is_refused() {
         ("availabilty-at-least=99%", &[][..], "did you mean `availability`?"),
         ("availability-at-least=99", &[], "expected a share from 0 to 1"),
         ("availability-at-most=100%", &[], "is met by every run"),
+        ("latency-p999-at-most=1s", &[], "expected a whole percentile from 1 to 100"),
         ("latency-p99-at-most=100", &[], "expected a time"),
         ("availability-at-least=99%", &["--set", "clients=2"], "needs an open load"),
     ] {

@@ -121,7 +121,9 @@ impl Load {
         let deadline = file.deadline.or(grace).or(own).unwrap_or(USUAL_DEADLINE);
 
         let warm_ups = experiment.points.iter().map(|point| usual_warm_up(point, rate.is_some()));
-        let warm_up = if file.from > Nanos::ZERO { file.from } else { warm_ups.min().unwrap_or_default() };
+        // A scenario states its warm-up because it needs that long, so the default of another must not cut it short.
+        let stated = experiment.points.iter().filter_map(|point| point.ready.scenario().file.workload.warm_up).max();
+        let warm_up = if file.from > Nanos::ZERO { file.from } else { stated.or(warm_ups.min()).unwrap_or_default() };
         Ok(Load { rate, deadline, warm_up })
     }
 
@@ -137,6 +139,10 @@ impl Load {
 
         let is_open = rate.or(workload.rate).is_some();
         if is_open {
+            // A limit in `expect` implies a rate only as long as the scenario states nothing about its clients.
+            if let Some(implied) = workload.rate.filter(|_| !point.ready.scenario().states(RATE)) {
+                changes.entry(RATE).or_insert(json!(implied));
+            }
             changes.insert("workload.operations".to_owned(), json!(usual.operations));
             changes.insert("workload.think".to_owned(), json!(usual.think));
         }
@@ -223,7 +229,7 @@ fn usual_warm_up(point: &Point, gets_rate: bool) -> Nanos {
     let needed = u64::from(workload.clients).saturating_mul(usual.0 / QUICK_OPERATION.0);
     let is_replaced = workload.rate.is_some() || gets_rate && point.ready.takes_open_load();
     let is_limited = workload.script.is_some() || workload.operations <= needed;
-    workload.warm_up.unwrap_or(if is_limited && !is_replaced { Nanos::ZERO } else { usual })
+    if is_limited && !is_replaced { Nanos::ZERO } else { usual }
 }
 
 /// Returns whether an axis or a series sets this path.

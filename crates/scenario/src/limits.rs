@@ -60,6 +60,9 @@ impl Limit {
         if file.schedule.is_some() {
             return Err("cannot be combined with `schedule`, in which no time passes".to_owned());
         }
+        if matches!(metric, Metric::Latency { percentile } if !(1..=100).contains(&percentile)) {
+            return Err(format!("found `{name}`, expected a whole percentile from 1 to 100, such as `latency-p99`"));
+        }
         if metric.finds_maximum() {
             return Err(format!("`{name}` compares several scenarios: expected a metric of one run"));
         }
