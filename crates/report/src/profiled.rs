@@ -86,7 +86,8 @@ pub(crate) fn method(profile: &Profile) -> [String; 2] {
     };
     let range = profile.seeds;
     let runs = format!("{load}{seeds} per point ({range}); one kind of fault at a time, from {from} to {length}");
-    [runs, crate::charted::caption::transport(&profile.have_tcp).to_owned()]
+    let names = profile.subjects.iter().map(|subject| &*subject.name);
+    [runs, crate::charted::caption::transport(&Vec::from_iter(names.zip(profile.have_tcp.iter().copied())))]
 }
 
 /// Formats the table of limits, the commands that repeat unsafe and undecided runs, and the files written.

@@ -12,7 +12,7 @@ use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_experiment::{
     ChartKind, Experiment, LoadInWords, Metric, Point, Sample, Statistic, may_differ, setting,
 };
-use splitbrain_scenario::ScenarioFile;
+use splitbrain_scenario::{ScenarioFile, has_round_trips};
 use std::collections::BTreeSet;
 
 /// Returns the phrases, with the most important first. A chart of a single run has no `plots`.
@@ -125,10 +125,10 @@ fn disturbances(experiment: &Experiment) -> Vec<String> {
 
     let scenarios: Vec<&ScenarioFile> = experiment.points.iter().map(|point| &point.ready.scenario().file).collect();
     parts.extend(losses(&scenarios));
-    let have_tcp = experiment.points.iter().map(|point| point.ready.scenario().file.has_tcp(&point.ready.harness()));
-    let have_tcp = Vec::from_iter(have_tcp);
-    if !losses(&scenarios).is_empty() || have_tcp.contains(&true) {
-        parts.push(transport(&have_tcp).to_owned());
+    let has_tcp = |point: &Point| point.ready.scenario().file.has_tcp(&point.ready.harness());
+    let series = experiment.points.iter().map(|point| (&*experiment.file.series[point.series].name, has_tcp(point)));
+    if !losses(&scenarios).is_empty() || experiment.points.iter().any(has_tcp) {
+        parts.push(transport(&Vec::from_iter(series)));
     }
     for key in ["corruption", "duplication", "straggle", "replay", "bandwidth", "processing"] {
         match settings(experiment, &format!("/network/{key}")).as_slice() {
@@ -280,12 +280,22 @@ fn sizes_by_series(experiment: &Experiment) -> Option<String> {
 }
 
 /// Says what a loss hits in some scenarios.
-pub fn transport(have_tcp: &[bool]) -> &'static str {
-    match (have_tcp.contains(&false), have_tcp.contains(&true)) {
-        (true, true) => "loss hits packets under TCP, and otherwise whole messages",
-        (false, true) => "over TCP, so loss hits packets",
-        (_, false) => "no TCP, so loss hits whole messages",
+pub fn transport(have_tcp: &[(&str, bool)]) -> String {
+    let names = |wanted| BTreeSet::from_iter(have_tcp.iter().filter(|(_, has)| *has == wanted).map(|(name, _)| *name));
+    let (with, without) = (names(true), names(false));
+    if with.is_empty() {
+        return "no TCP, so loss hits whole messages".to_owned();
     }
+    if without.is_empty() {
+        return "over TCP, so loss hits packets".to_owned();
+    }
+
+    // A series or a point that varies the transport has it in its name.
+    let both = "loss hits packets under TCP, and otherwise whole messages";
+    if !with.is_disjoint(&without) || with.iter().all(|name| name.contains("tcp")) {
+        return both.to_owned();
+    }
+    format!("TCP only for {}; {both}", Vec::from_iter(with).join(" and "))
 }
 
 /// Says which links lose messages, and how many.
@@ -329,7 +339,10 @@ fn words(value: &Value) -> String {
             let all: Vec<String> = all.iter().map(words).collect();
             all.join(if all.len() == 2 && all[0].starts_with(char::is_numeric) { " to " } else { ", " })
         }
-        Value::Object(all) if all.contains_key("histogram") => "from a histogram".to_owned(),
+        Value::Object(all) if all.contains_key("histogram") => match value["histogram"].as_str() {
+            Some(text) if has_round_trips(text) => "half of a histogram of round trips".to_owned(),
+            _ => "from a histogram".to_owned(),
+        },
         Value::Object(all) => {
             all.iter().map(|(key, one)| format!("{key} {}", words(one))).collect::<Vec<_>>().join(", ")
         }
