@@ -1,6 +1,6 @@
 """Compares the predictions of the simulator with Linux and real servers. docs/real-networks.md has the results.
 
-usage, as root: compare.py PROGRAM FOLDER [known | test-set | predictions]
+usage, as root: compare.py PROGRAM FOLDER [known | first-test-set | test-set | predictions]
 
 FOLDER keeps every trial, so a second call measures only what is missing. `predictions` prints those for the test set.
 """
@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import predict
-from conditions import KNOWN, TEST_SET, name
+from conditions import FIRST_TEST_SET, KNOWN, TEST_SET, name
 
 # A trial mostly waits, so several can share the processors. The calm time before each shows what that costs.
 TRIALS_AT_ONCE = 4
@@ -106,6 +106,8 @@ def main(program, folder, which):
     Path(folder).mkdir(parents=True, exist_ok=True)
     if which == "known":
         return compare(program, Path(folder), KNOWN, points=10) > 0
+    if which == "first-test-set":
+        return compare(program, Path(folder), FIRST_TEST_SET, points=15) > 1
     if which == "test-set":
         return compare(program, Path(folder), TEST_SET, points=15) > 1
 
