@@ -198,10 +198,10 @@ fn bad_input_gets_its_cause() {
 
 #[test]
 fn a_cluster_that_does_not_recover_gets_no_figure() {
-    // The first stalls. The second serves until another node fails, since its follower never catches up.
+    // The first stalls. The second serves until other nodes fail.
     for (layout, why) in [
         ("two-phase-commit --afr 2% --mttr 1d", "has not executed the commit"),
-        ("cp-store --afr 2% --mttr 1d", "in a new cluster"),
+        ("replicated-commit --set via=raft --afr 2% --mttr 1d", "in a new cluster"),
     ] {
         let ran = in_folder(&folder("nines-damage"), &format!("nines {layout} --scale 1"));
         assert!(ran.code == 4 && ran.out.is_empty() && ran.err.contains(why), "{layout}: {}{}", ran.out, ran.err);
@@ -220,6 +220,12 @@ fn a_follower_with_a_new_disk_catches_up() {
         assert_eq!(in_folder(&here, &line).code, 0);
         assert_eq!(crate::charting::values(&here, "it")[0].3, 1.0, "{further}");
     }
+}
+
+#[test]
+fn a_protocol_that_hosts_raft_recovers_from_a_new_disk_too() {
+    let report = nines(&folder("nines-hosted"), "cp-store --afr 2% --mttr 1d --precision 50%");
+    assert!(number(&report["unavailability"]) < 1e-7, "{report}");
 }
 
 #[test]
