@@ -299,7 +299,8 @@ fn a_power_failure_is_not_blamed_if_a_kill_is_enough() {
 fn the_report_names_only_operations_that_the_driver_has() {
     let workload = json!({ "rate": 20, "mix": { "get": 1, "cas": 1, "delete": 1 } });
     let changes = json!({ "workload": workload, "faults": [{ "kill": { "at": "2s", "for": "3s", "target": "n1" } }] });
-    let report = ledger("kinds", "", changes).expect("run s.json --set workload.deadline=2s", 0, "by kind: get");
+    let line = "run s.json --set workload.deadline=2s --set workload.timeout=3s";
+    let report = ledger("kinds", "", changes).expect(line, 0, "by kind: get");
     assert!(report.contains(" %, put ") && !report.contains(" %, cas "), "{report}");
 }
 

@@ -10,6 +10,8 @@ impl Prepared {
     pub(crate) fn run_trial(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {
         let declared = &self.declared.file;
         let WorkloadConfig { timeout, deadline, .. } = declared.workload;
+        // Only an open load may have a deadline below its timeout.
+        let deadline = deadline.max(timeout);
         let file = ScenarioFile {
             network: NetworkConfig::default(),
             disk: Default::default(),

@@ -12,8 +12,6 @@ pub(crate) fn warn(origin: &str, written: &Expectations, kept: &Expect, reason: 
 
 /// Does so for `chart` and `profile`.
 pub(crate) fn in_measurement(origin: &str, scenario: &Scenario) {
-    // With `as-written`, the file itself says that some limits hold only for its own run.
-    let mut expect = scenario.file.expect.clone();
-    expect.forget_as_written();
-    warn(origin, &expect, &expect.of_measurements(), "the runs are measured under other conditions");
+    let expect = &scenario.file.expect;
+    warn(origin, expect, &expect.of_measurements(), "the runs are measured under other conditions");
 }
