@@ -62,7 +62,7 @@ fn a_chart_takes_a_scenario_whose_limit_brings_the_open_load() {
     for metric in ["availability", "messages"] {
         let line =
             format!("chart {path} --set duration=1s --vary loss=0,0.1 --measure {metric} --seeds 0..1 --scale 1");
-        let ran = in_folder(&folder("gated-chart"), &line);
+        let ran = in_folder(&folder("gated-charts"), &line);
         assert_eq!(ran.code, 0, "{}", ran.err);
     }
 }

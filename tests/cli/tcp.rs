@@ -57,7 +57,7 @@ fn one_chart_shows_what_loss_does_with_and_without_tcp() {
 fn a_comparison_names_the_series_over_tcp_and_keeps_its_warm_up() {
     let (ran, _) =
         chart("mixed", "raft/like-etcd multi-paxos --compare --set duration=6s --vary loss=0.1 --seeds 0..1");
-    assert!(ran.out.contains("TCP only for raft/like-etcd") && ran.out.contains("measured from 5s"), "{}", ran.out);
+    assert!(ran.out.contains("TCP only for raft/like-etcd") && ran.out.contains(" to 5s until 6s"), "{}", ran.out);
 }
 
 /// The real NATS serves 95 %.
@@ -178,8 +178,8 @@ fn correct_protocols_pass_a_hunt_over_tcp() {
 fn correct_protocols_pass_a_hunt_with_other_connections() {
     let second = r#"--set network.second_connection=["AppendEntries"] --set max_inflight=512"#;
     for (protocol, more) in [("raft", second), ("multi-paxos", ""), ("two-phase-commit", "")] {
-        let line = format!("hunt {protocol} --set transport=tcp --set network.duplex=true {more} --seeds 0..500 -q");
-        let ran = in_folder(&folder("tcp-other-hunts"), &line);
+        let line = format!("hunt {protocol} --set transport=tcp --set network.duplex=true --seeds 0..500 -q {more}");
+        let ran = in_folder(&folder("tcp-other-hunts"), line.trim_end());
         assert_eq!(ran.code, 0, "{}", ran.out);
     }
 }

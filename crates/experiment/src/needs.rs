@@ -121,9 +121,7 @@ impl Load {
         let deadline = file.deadline.or(grace).or(own).unwrap_or(USUAL_DEADLINE);
 
         let warm_ups = experiment.points.iter().map(|point| usual_warm_up(point, rate.is_some()));
-        // A scenario states its warm-up because it needs that long, so the default of another must not cut it short.
-        let stated = experiment.points.iter().filter_map(|point| point.ready.scenario().file.workload.warm_up).max();
-        let warm_up = if file.from > Nanos::ZERO { file.from } else { stated.or(warm_ups.min()).unwrap_or_default() };
+        let warm_up = if file.from > Nanos::ZERO { file.from } else { warm_ups.min().unwrap_or_default() };
         Ok(Load { rate, deadline, warm_up })
     }
 
@@ -170,7 +168,9 @@ impl Load {
 
         let has_window = is_open || self.warm_up > Nanos::ZERO && file.metric.has_window();
         if has_window && !varies(file, WARM_UP) {
-            changes.insert(WARM_UP.to_owned(), json!(self.warm_up));
+            // A scenario states its warm-up because it needs that long, so another series must not cut it short.
+            let stated = workload.warm_up.filter(|_| file.from == Nanos::ZERO);
+            changes.insert(WARM_UP.to_owned(), json!(stated.unwrap_or(self.warm_up)));
         }
     }
 }
@@ -229,7 +229,7 @@ fn usual_warm_up(point: &Point, gets_rate: bool) -> Nanos {
     let needed = u64::from(workload.clients).saturating_mul(usual.0 / QUICK_OPERATION.0);
     let is_replaced = workload.rate.is_some() || gets_rate && point.ready.takes_open_load();
     let is_limited = workload.script.is_some() || workload.operations <= needed;
-    if is_limited && !is_replaced { Nanos::ZERO } else { usual }
+    workload.warm_up.unwrap_or(if is_limited && !is_replaced { Nanos::ZERO } else { usual })
 }
 
 /// Returns whether an axis or a series sets this path.
