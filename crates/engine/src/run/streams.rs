@@ -101,8 +101,11 @@ impl Streams {
 
     /// Notes a message of this kind, and returns whether it takes the second connection.
     fn is_second(&mut self, kind: &str) -> bool {
-        let named = self.second_kinds.iter_mut().filter(|second| is_named(kind, &second.name));
-        named.map(|second| second.was_sent = true).count() > 0
+        let mut is_second = false;
+        for second in self.second_kinds.iter_mut().filter(|second| is_named(kind, &second.name)) {
+            (second.was_sent, is_second) = (true, true);
+        }
+        is_second
     }
 
     /// Returns the names in `network.second_connection` that no message has had.

@@ -82,7 +82,7 @@ impl Raft {
         let prev_term = disk.term_at(prev_index).expect("nextIndex lies within the leader's log");
         let entries = disk.entries_after(prev_index, most).to_vec();
 
-        // "The leader treats the next index for each follower optimistically" (thesis, 10.2.2).
+        // The leader assumes that the message arrives, and advances nextIndex at once (thesis, 10.2.2).
         if Self::pipelines_to(follower, cx) {
             follower.next = Index(follower.next.0 + entries.len() as u64);
         }
