@@ -237,7 +237,7 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Re
     replayed.details.extend((file.engine != ENGINE).then(|| format!("; found by {}", file.engine)));
     let had_other_tcp = opened.ready.harness().runs_servers && opened.scenario.predates_model_of_tcp();
     if had_other_tcp && finished.summary.digest != file.digest {
-        replayed.details += ", whose TCP had no fast retransmission and no congestion window";
+        replayed.details += "; its release had a TCP without fast retransmission and congestion window";
     }
     replayed.details.extend(host::restored(&*opened.ready).map(|restored| format!("; {restored}")));
     match file.host.as_ref().zip(host::record(&finished.observations.inputs, &file.scenario)) {
