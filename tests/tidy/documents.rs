@@ -11,7 +11,7 @@ fn read(path: &Path) -> String {
 
 /// Returns all documents, each with its path relative to the root folder.
 fn documents() -> Vec<(String, String)> {
-    let top = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"].map(|name| root().join(name));
+    let top = ["README.md", "CHANGELOG.md"].map(|name| root().join(name));
     let all = top.into_iter().chain(files("docs", "md"));
     all.map(|path| (path.strip_prefix(root()).unwrap().to_string_lossy().into_owned(), read(&path))).collect()
 }
@@ -85,7 +85,7 @@ fn no_prose_is_written_twice() {
 
 #[test]
 fn the_contributor_guide_lists_every_test_program_once() {
-    let text = read(&root().join("CONTRIBUTING.md"));
+    let text = read(&root().join("docs/CONTRIBUTING.md"));
     let listed = text.lines().filter_map(|line| line.strip_prefix("| `tests/")?.split('`').next());
     let listed: Vec<&str> = listed.collect();
 

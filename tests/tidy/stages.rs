@@ -28,7 +28,7 @@ fn the_script_the_workflow_and_the_guide_have_each_stage_once() {
     let workflow = read(".github/workflows/ci.yml");
     assert_eq!(names(&workflow, |line| line.strip_prefix("          - ")), stages);
 
-    let guide = read("CONTRIBUTING.md");
+    let guide = read("docs/CONTRIBUTING.md");
     let section = guide.split("\n## ").find(|section| section.starts_with("Stages")).unwrap();
     assert_eq!(names(section, |line| line.strip_prefix("| `")?.split('`').next()), stages);
 }
