@@ -124,7 +124,7 @@ impl Blueprint {
             variants: None,
             derived: Vec::new(),
             salt: 0,
-            count_bugs: |_| 0,
+            count_bugs: |_| Vec::new(),
         })
     }
 
@@ -133,8 +133,7 @@ impl Blueprint {
         configs: Vec<N::Config>,
         variants: Option<Arc<Variants>>,
     ) -> Self {
-        let count_bugs = |config: &N::Config| N::bugs(config).iter().map(|bug| bug.acted).sum();
-        Self::of_settings::<N>(Settings { configs, variants, derived: Vec::new(), salt: 0, count_bugs })
+        Self::of_settings::<N>(Settings { configs, variants, derived: Vec::new(), salt: 0, count_bugs: N::bugs })
     }
 
     fn of_settings<N: Node<Family: FamilySpec>>(settings: Settings<N>) -> Self {

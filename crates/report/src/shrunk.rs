@@ -88,6 +88,7 @@ fn told(events: &[&Line], nodes: u32, with_times: bool) -> Vec<String> {
     for line in events.iter().filter(|line| line.step > u64::from(nodes) || !is_of_start(line)) {
         match &line.what {
             TraceEvent::Fact { fact, .. } => effects.push(fact.clone()),
+            TraceEvent::Logged { line } if line.kind == LogKind::Mistake => {}
             TraceEvent::Logged { line } => {
                 lines.extend(below(&mut effects, &indent));
                 lines.push(format!("{indent}{line}"));

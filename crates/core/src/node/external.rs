@@ -133,6 +133,8 @@ pub enum LogKind {
     /// It says that a signal kills a process. A line for each frame of its stack follows.
     Crash,
     Frame,
+    /// A planted bug has changed what the node does in this step. The text is its name.
+    Mistake,
 }
 
 /// A line that a node adds to the trace.
@@ -147,6 +149,7 @@ impl fmt::Display for LogLine {
         match self.kind {
             LogKind::Output => write!(f, "logs: {}", self.text),
             LogKind::Frame => write!(f, "  {}", self.text),
+            LogKind::Mistake => write!(f, "planted bug {} takes effect", self.text),
             LogKind::Remark | LogKind::Damage | LogKind::Loss | LogKind::Crash => f.write_str(&self.text),
         }
     }

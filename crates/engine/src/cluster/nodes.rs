@@ -6,7 +6,7 @@ use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
 use crate::observe::story::Story;
-use splitbrain_core::node::{NodeId, RequestId, Stream, external};
+use splitbrain_core::node::{BugCount, NodeId, RequestId, Stream, external};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults};
 use splitbrain_core::spec::picture::{Picture, Votes};
 use splitbrain_core::spec::sometimes::Sometimes;
@@ -77,8 +77,8 @@ pub(crate) trait Nodes {
     fn would_change(&self, id: NodeId, change: &str) -> bool;
     /// Says why the protocol does not accept a change of its configuration.
     fn check_change(&mut self, change: &str) -> Result<(), String>;
-    /// Returns how often planted bugs have acted so far.
-    fn bugs_acted(&self) -> u64;
+    /// Returns how often each planted bug of each configuration has acted so far.
+    fn bug_counts(&self) -> Vec<BugCount>;
     /// Forgets the effects of a handler that has panicked.
     fn abandon_step(&mut self);
 

@@ -7,7 +7,7 @@ use crate::cluster::transport::{Sending, Transport};
 use crate::observe::trace::{FaultNote, Recording, TraceEvent};
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::node::{BugCount, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::family::Leadership;
 use std::fmt::{Debug, Display};
 
@@ -120,14 +120,10 @@ impl Cluster {
         // Some values have no JSON, such as maps whose keys are structures.
         let view =
             nodes.view(id).map(|view| view.unwrap_or_else(|_| serde_json::json!({ "state": after }).to_string()));
-        let (acted, votes) = (nodes.bugs_acted(), nodes.votes_so_far(id));
+        let (bugs, votes) = (nodes.bug_counts(), nodes.votes_so_far(id));
         self.running = Running::Engine;
 
-        if let Some(recording) = &mut self.recording
-            && acted > recording.bugs_acted.last().map_or(0, |(_, before)| *before)
-        {
-            recording.bugs_acted.push((recording.line_count(), acted));
-        }
+        self.record_mistakes(id, bugs);
         if let (Some(recording), Some(view)) = (&mut self.recording, view) {
             recording.add_view(id, view);
         }
@@ -142,6 +138,22 @@ impl Cluster {
         let before = std::mem::replace(&mut self.slots[id.index()].headline, after.clone());
         if !before.is_empty() {
             self.record(id, |_| TraceEvent::Changed { before, after });
+        }
+    }
+
+    /// Adds a line for each planted bug whose count has grown in the latest handler.
+    fn record_mistakes(&mut self, id: NodeId, bugs: Vec<BugCount>) {
+        let Some(recording) = &mut self.recording else { return };
+        let before = std::mem::replace(&mut recording.bug_counts, bugs.iter().map(|bug| bug.acted).collect());
+        let total = recording.bug_counts.iter().sum();
+        if total > before.iter().sum() {
+            recording.bugs_acted.push((recording.line_count(), total));
+        }
+
+        for (index, BugCount { bug, acted }) in bugs.into_iter().enumerate() {
+            if acted > before.get(index).copied().unwrap_or(0) {
+                self.record_log(id, LogLine { kind: LogKind::Mistake, text: bug });
+            }
         }
     }
 

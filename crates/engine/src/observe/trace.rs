@@ -74,6 +74,8 @@ pub struct Recording {
     pub bugs_acted: Vec<(usize, u64)>,
     /// The drawings of the family.
     pub picture: Picture,
+    /// How often each planted bug of each configuration has acted so far.
+    pub(crate) bug_counts: Vec<u64>,
     /// The salt of the run.
     pub(crate) salt: u64,
     /// The health of the nodes as in the picture.

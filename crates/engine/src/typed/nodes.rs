@@ -14,7 +14,7 @@ use crate::typed::operations::Ledger;
 use crate::typed::settings::Settings;
 use crate::typed::timer_names::TimerNames;
 use crate::typed::twins::Twins;
-use splitbrain_core::node::{Effect, Node, NodeId, RequestId, external};
+use splitbrain_core::node::{BugCount, Effect, Node, NodeId, RequestId, external};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::picture::Votes;
@@ -125,8 +125,8 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         self.effects.clear();
     }
 
-    fn bugs_acted(&self) -> u64 {
-        self.settings.bugs_acted()
+    fn bug_counts(&self) -> Vec<BugCount> {
+        self.settings.bug_counts()
     }
 
     fn timer(&self, id: NodeId, timer: TimerId) -> Option<&dyn Debug> {

@@ -1,7 +1,7 @@
 //! The configurations of the nodes.
 
 use crate::erased::Variants;
-use splitbrain_core::node::{Node, NodeId};
+use splitbrain_core::node::{BugCount, Node, NodeId};
 use splitbrain_core::spec::salt::add_salt;
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ pub(crate) struct Settings<N: Node> {
     /// The salt of the run.
     pub salt: u64,
     /// Returns how often the planted bugs of a configuration have acted.
-    pub count_bugs: fn(&N::Config) -> u64,
+    pub count_bugs: fn(&N::Config) -> Vec<BugCount>,
 }
 
 impl<N: Node> Settings<N> {
@@ -61,8 +61,8 @@ impl<N: Node> Settings<N> {
     }
 
     #[cold]
-    pub fn bugs_acted(&self) -> u64 {
-        self.configs.iter().map(self.count_bugs).sum()
+    pub fn bug_counts(&self) -> Vec<BugCount> {
+        self.configs.iter().flat_map(self.count_bugs).collect()
     }
 }
 
