@@ -4,6 +4,8 @@
 pub mod compact;
 #[doc(hidden)]
 pub mod interned;
+#[doc(hidden)]
+pub mod marks;
 pub mod node;
 pub mod spec;
 #[doc(hidden)]

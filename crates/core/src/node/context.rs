@@ -116,7 +116,7 @@ impl<N: Node> StepEnv<'_, N> {
 /// - Timers never wait for the disk.
 /// - If the node crashes first, the messages and replies that are still waiting are lost.
 pub struct Context<'a, N: Node> {
-    env: StepEnv<'a, N>,
+    pub(crate) env: StepEnv<'a, N>,
     /// The number of records written in this step.
     written: u32,
     /// Whether this step has sent a message. Later records are then not part of what that message can rely on.

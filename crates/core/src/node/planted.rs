@@ -1,7 +1,7 @@
 //! Planted bugs: mistakes that a scenario switches on to show that the checks find them.
 //!
 //! A planted bug that never acts shows nothing. A protocol can therefore ask whether a bug is planted only where the
-//! bug would act now, and [`Bugs::makes`] counts these cases.
+//! bug would act now, and [`Bugs::makes`] counts these cases. A trace shows the step of each.
 
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::{Deserialize, Deserializer, Error};
@@ -31,7 +31,7 @@ pub struct PlantedBug {
 macro_rules! planted_bugs {
     ($(
         $bug:ident = $name:literal { about: $about:literal, caught_by: $caught_by:literal, source: $source:literal, }
-    )+) => {
+    )*) => {
         /// A planted bug.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         pub enum Bug {
@@ -40,12 +40,12 @@ macro_rules! planted_bugs {
                 #[schemars(description = $about)]
                 #[serde(rename = $name)]
                 $bug,
-            )+
+            )*
         }
 
         /// The planted bugs, as `list bugs` prints them, in the order of the enum.
         pub(super) const BUGS: &[$crate::node::PlantedBug] = &[
-            $( $crate::node::PlantedBug { name: $name, about: $about, caught_by: $caught_by, source: $source } ),+
+            $( $crate::node::PlantedBug { name: $name, about: $about, caught_by: $caught_by, source: $source } ),*
         ];
     };
 }
