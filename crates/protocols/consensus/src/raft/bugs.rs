@@ -1,4 +1,4 @@
-//! Planted bugs: mistakes that implementers have made or could make. Each changes one line of the protocol.
+//! Planted bugs: mistakes that implementers have made or could make. Each is one mark `planted!` in the protocol.
 //!
 //! `caught_by` names the check that must fail first: an invariant or, for bugs that only prevent progress, an
 //! expectation of the scenario (`stalls`, `leader-within`, …).

@@ -1,6 +1,7 @@
 //! Commitment (section 5.4.2) and the state machine.
 
-use crate::raft::{Bug, Raft, Role};
+use crate::raft::{Raft, Role};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Outcome};
 use splitbrain_families::replicated_log::{Index, LogFact};
 use splitbrain_parts::machine::Answer;
@@ -8,47 +9,53 @@ use splitbrain_parts::machine::Answer;
 impl Raft {
     /// "If there exists an N such that N > commitIndex, a majority of `matchIndex[i]` ≥ N, and `log[N].term` ==
     /// currentTerm: set commitIndex = N." (figure 2, rules for leaders)
-    ///
-    /// Figure 8 explains the last condition: an entry of an earlier term can be on a majority and still be overwritten.
-    /// It is committed only together with a later entry of the leader's own term.
-    pub(super) fn advance_commit(&mut self, cx: &mut Context<Self>) {
-        let Role::Leader { progress, .. } = &self.role else { return };
+    pub(super) fn advance_commit_index(&mut self, cx: &mut Context<Self>) {
+        let Role::Leader { progress, .. } = &self.role else { unreachable!("only a leader counts replicas") };
+
         // A shortcut: most acknowledgements do not complete a majority.
-        let beyond = progress.iter().filter(|node| node.matched > self.commit).count() as u32;
-        self.missing.0 = self.quorum_min(cx.nodes()).saturating_sub(beyond);
-        if self.missing.0 > 0 {
+        let beyond = progress.iter().filter(|node| node.matched > self.commit_index).count() as u32;
+        self.missing_acks.0 = self.smallest_quorum(cx.nodes()).saturating_sub(beyond);
+        if self.missing_acks.0 > 0 {
             return;
         }
-        let by_quorum = self.reached_by_quorum(|node| progress[node.index()].matched, cx);
-        let own_term = cx.stable().term_at(by_quorum) == Some(cx.stable().term);
-        if own_term || cx.config().bugs.makes_if(Bug::OldTermCommittedByCounting, || by_quorum > self.commit) {
-            self.commit_to(by_quorum, cx);
+
+        let index = self.reached_by_quorum(|node| progress[node.index()].matched, cx);
+
+        // An entry of an earlier term can be on a majority and still be overwritten, because a node with a later entry
+        // can win without it (figure 8). It commits only together with an entry of this term.
+        let commits = index > self.commit_index && cx.stable().term_at(index) == Some(cx.stable().term);
+        planted!(cx, Bug::OldTermCommittedByCounting => let commits = index > self.commit_index);
+        if commits {
+            self.commit_to(index, cx);
         }
     }
 
-    /// Advances the commit index to `index` and applies the newly committed entries. Does nothing if `index` is not
-    /// higher.
+    /// Advances the commit index to `index`, and applies the newly committed entries.
     pub(super) fn commit_to(&mut self, index: Index, cx: &mut Context<Self>) {
-        if index <= self.commit {
+        // A delayed message, or a new leader, may know of fewer commits than this node.
+        if index <= self.commit_index {
             return;
         }
-        let disk = cx.stable();
-        assert!(index <= disk.last_index(), "{} would commit {index}, past the end of its log", cx.id());
-        let (term, entry_term) = (disk.term, disk.term_at(index).expect("an index within the log"));
-        self.commit = index;
-        cx.fact(LogFact::Committed { index, entry_term, term });
-        while self.applied < self.commit {
+        assert!(index <= cx.stable().last_index(), "{} would commit {index}, past the end of its log", cx.id());
+
+        self.commit_index = index;
+        let entry_term = cx.stable().term_at(index).expect("an index within the log");
+        cx.fact(LogFact::Committed { index, entry_term, term: cx.stable().term });
+
+        while self.last_applied < self.commit_index {
             self.apply_next(cx);
         }
-        if self.applied > cx.stable().snapshot_index() && cx.sometimes(cx.config().sometimes.snapshot_now) {
+
+        if self.last_applied > cx.stable().snapshot_index() && cx.sometimes(cx.config().sometimes.snapshot_now) {
             self.compact_if_due(1, cx);
         } else if let Some(every) = cx.config().snapshot_every.filter(|_| !self.is_hosted) {
             self.compact_if_due(every, cx);
         }
         self.answer_reads(cx);
-        if self.members.is_some() {
-            // Check this first: a removed leader makes no further changes.
-            self.leave_if_removed(cx);
+
+        // The order matters: a removed leader makes no further changes.
+        if self.configuration.is_some() {
+            self.step_down_if_removed(cx);
             self.advance_membership(cx);
         }
     }
@@ -56,12 +63,13 @@ impl Raft {
     /// "If commitIndex > lastApplied: increment lastApplied, apply `log[lastApplied]` to state machine." (figure 2) "If
     /// command received from client: … respond after entry applied to state machine."
     fn apply_next(&mut self, cx: &mut Context<Self>) {
-        self.applied = self.applied.next();
-        let entry = cx.stable().entry(self.applied).expect("what is committed is in the log");
-        let answer = self.machine.apply(&entry.command);
-        cx.fact(LogFact::Applied { index: self.applied, state: self.machine.hash() });
+        self.last_applied = self.last_applied.next();
+        let entry = cx.stable().entry(self.last_applied).expect("what is committed is in the log");
+        let answer = self.state_machine.apply(&entry.command);
+        cx.fact(LogFact::Applied { index: self.last_applied, state: self.state_machine.hash() });
+
+        // Only the leader has clients. The entry may be of an earlier leader, and answers their request all the same.
         let Role::Leader { asked, .. } = &mut self.role else { return };
-        // The entry that executes a request may come from an earlier leader. It answers the request all the same.
         match answer {
             Answer::Reply(request, reply) if asked.remove(&request) => cx.reply(request, Outcome::Done(reply)),
             // The client has moved on to a later request, so nobody waits for the exact result.

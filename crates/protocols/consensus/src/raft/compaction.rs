@@ -6,36 +6,34 @@
 //!
 //! What is left out: the paper sends a snapshot in chunks; here it is one message.
 
-use crate::raft::{Bug, Change, Message, Raft, Role};
+use crate::raft::{Change, Message, Raft, Role};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
-use splitbrain_families::replicated_log::{Configuration, Index, LogFact, Term};
+use splitbrain_families::replicated_log::{Index, LogFact, Term};
 use splitbrain_parts::snapshot::Snapshot;
 use std::sync::Arc;
 
 impl Raft {
     /// Takes a snapshot if at least `every` entries were applied since the last one.
     pub(super) fn compact_if_due(&mut self, every: u64, cx: &mut Context<Self>) {
-        let disk = cx.stable();
-        if self.applied.0 < disk.snapshot_index().0 + every {
+        assert!(self.last_applied <= self.commit_index, "a snapshot covers only committed entries");
+        let index = self.last_applied;
+        if index.0 < cx.stable().snapshot_index().0 + every {
             return;
         }
-        let mut machine = self.machine.clone();
-        if cx.config().bugs.makes(Bug::SnapshotOmitsSessions) {
-            machine = machine.without_sessions();
-        }
-        let term = disk.term_at(self.applied).expect("what is applied is in the log");
-        let configuration = self.configuration_at(self.applied, cx);
-        let snapshot = Snapshot { index: self.applied, term, configuration, machine };
-        cx.write(Change::Compact(Arc::new(snapshot)));
-    }
 
-    /// Returns the latest configuration up to `index`, or `None` if all nodes are permanent members.
-    fn configuration_at(&self, index: Index, cx: &Context<Self>) -> Option<Configuration> {
-        let (at, latest) = self.members?;
-        if at <= index || cx.config().bugs.makes(Bug::SnapshotHoldsUncommittedMembers) {
-            return Some(latest);
-        }
-        cx.stable().configuration_up_to(index).map(|(_, configuration)| configuration)
+        let machine = self.state_machine.clone();
+        planted!(cx, Bug::SnapshotOmitsSessions => let machine = machine.clone().without_sessions());
+
+        // A later configuration is not committed, and may still be overwritten.
+        let configuration = match self.configuration {
+            Some(latest) if latest.index > index => cx.stable().configuration_up_to(index).map(|(_, members)| members),
+            latest => latest.map(|latest| latest.members),
+        };
+        planted!(cx, Bug::SnapshotHoldsUncommittedMembers => let configuration = self.members().copied());
+
+        let term = cx.stable().term_at(index).expect("what is applied is in the log");
+        cx.write(Change::Compact(Arc::new(Snapshot { index, term, configuration, machine })));
     }
 
     /// Sends the leader's snapshot to a follower and continues with the entries after it. If the message is lost, the
@@ -56,39 +54,45 @@ impl Raft {
         snapshot: Arc<Snapshot>,
         cx: &mut Context<Self>,
     ) {
-        let current = cx.stable().term;
+        assert!(snapshot.term <= term, "{from} leads {term}, but has a snapshot of {}", snapshot.term);
+        let current_term = cx.stable().term;
+
         // 1. "Reply immediately if term < currentTerm."
-        if term < current {
-            return cx.send(from, Message::AppendResponse { term: current, success: false, index: Index(0) });
+        if term < current_term {
+            return cx.send(from, Message::AppendResponse { term: current_term, success: false, index: Index(0) });
         }
-        self.hear_leader(from, cx);
-        let index = snapshot.index;
+        self.recognize_leader(from, cx);
+
         // A delayed snapshot may be older than this node's commit index. Installing it would undo committed entries.
-        if index > self.commit || cx.config().bugs.makes(Bug::OldSnapshotAccepted) {
-            self.install(snapshot, cx);
+        let is_new = snapshot.index > self.commit_index;
+        planted!(cx, Bug::OldSnapshotAccepted => let is_new = true);
+        if is_new {
+            self.install_snapshot(&snapshot, cx);
         }
-        cx.send(from, Message::AppendResponse { term: current, success: true, index });
+
+        cx.send(from, Message::AppendResponse { term: current_term, success: true, index: snapshot.index });
     }
 
     /// Steps 6 to 8: "If existing log entry has same index and term as snapshot's last included entry, retain log
     /// entries following it and reply. Discard the entire log. Reset state machine using snapshot contents (and load
     /// snapshot's cluster configuration)." This node resets its state machine in both cases, because it has not yet
     /// committed all entries that the snapshot covers.
-    fn install(&mut self, snapshot: Arc<Snapshot>, cx: &mut Context<Self>) {
-        let matches = cx.stable().term_at(snapshot.index) == Some(snapshot.term);
-        let suffix = || cx.stable().last_index() > snapshot.index;
-        let keep = matches || cx.config().bugs.makes_if(Bug::SuffixKeptBehindSnapshot, suffix);
+    fn install_snapshot(&mut self, snapshot: &Arc<Snapshot>, cx: &mut Context<Self>) {
+        let keep = cx.stable().term_at(snapshot.index) == Some(snapshot.term);
+        planted!(cx, Bug::SuffixKeptBehindSnapshot => let keep = keep || cx.stable().last_index() > snapshot.index);
         cx.write(Change::Install { snapshot: snapshot.clone(), keep });
-        self.load(&snapshot, cx);
-        self.reread_members(cx);
+
+        self.load_snapshot(snapshot, cx);
+        self.restore_configuration(cx);
     }
 
     /// Resets the state machine to a snapshot. All entries that it covers are committed and applied.
-    pub(super) fn load(&mut self, snapshot: &Snapshot, cx: &mut Context<Self>) {
+    pub(super) fn load_snapshot(&mut self, snapshot: &Snapshot, cx: &mut Context<Self>) {
         let Snapshot { index, term: entry_term, .. } = *snapshot;
-        self.machine = snapshot.machine.clone();
-        (self.commit, self.applied) = (index, index);
+        self.state_machine = snapshot.machine.clone();
+        (self.commit_index, self.last_applied) = (index, index);
+
         cx.fact(LogFact::Committed { index, entry_term, term: cx.stable().term });
-        cx.fact(LogFact::Applied { index, state: self.machine.hash() });
+        cx.fact(LogFact::Applied { index, state: self.state_machine.hash() });
     }
 }

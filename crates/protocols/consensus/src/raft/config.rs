@@ -3,6 +3,7 @@
 use crate::raft::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Bugs, Nanos, NodeId, Span};
 use splitbrain_families::replicated_log::Configuration;
 use splitbrain_parts::leader_timeouts::LeaderTimeouts;
@@ -90,11 +91,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Whether nodes remember for a while that they have heard from a leader.
-    pub(super) fn remembers_leaders(&self) -> bool {
-        self.pre_vote || self.check_quorum
-    }
-
     /// Returns the first configuration in the log, or `None` if all nodes are permanent members.
     pub(super) fn first_members(&self, nodes: u32) -> Option<Configuration> {
         first_members(self.voters.as_deref(), self.membership.as_ref(), nodes)
@@ -107,10 +103,9 @@ impl Config {
         const MILLION: u128 = 1_000_000;
         let timeout = u128::from(self.election_timeout.min.0);
         let drift = u128::from(self.clock_drift).min(MILLION);
-        let mut lease = timeout * (MILLION - drift) / (MILLION + drift);
-        if self.bugs.makes_if(Bug::LeaseIgnoresDrift, || drift > 0) {
-            lease = timeout;
-        }
+
+        let lease = timeout * (MILLION - drift) / (MILLION + drift);
+        planted!(self.bugs, Bug::LeaseIgnoresDrift => let lease = timeout);
         Nanos(lease as u64)
     }
 

@@ -40,7 +40,7 @@ impl Consensus for Raft {
     }
 
     fn last_applied(&self) -> Index {
-        self.applied
+        self.last_applied
     }
 
     fn is_leader(&self) -> bool {

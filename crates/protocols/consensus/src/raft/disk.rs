@@ -53,6 +53,19 @@ pub enum Change {
     },
 }
 
+/// The term and the index of an entry. Positions compare by term first, and then by index.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct LogPosition {
+    pub term: Term,
+    pub index: Index,
+}
+
+impl Disk {
+    pub(super) fn last_position(&self) -> LogPosition {
+        LogPosition { term: self.last_term(), index: self.last_index() }
+    }
+}
+
 impl Stable for Disk {
     type Record = Change;
 

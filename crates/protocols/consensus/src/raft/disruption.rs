@@ -6,50 +6,56 @@
 //! keeps its clients waiting. Each of the three rules prevents one part of this, and each needs the others (see the
 //! Cloudflare outage of 2 November 2020).
 
-use crate::raft::{Bug, Extras, Message, Raft, Role, Timer};
+use crate::raft::disk::LogPosition;
+use crate::raft::election::Campaign;
+use crate::raft::{Config, Extras, Message, Raft, Role, Timer};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
-use splitbrain_families::replicated_log::{Index, Term};
+use splitbrain_families::replicated_log::Term;
 use splitbrain_parts::quorum::Tally;
 
 impl Raft {
     /// "In the Pre-Vote algorithm, a candidate only increments its term if it first learns from a majority of the
     /// cluster that they would be willing to grant the candidate their votes" (9.6).
     pub(super) fn start_pre_vote(&mut self, cx: &mut Context<Self>) {
+        assert!(!self.leads(), "{} leads {}, and needs no election", cx.id(), cx.stable().term);
+
         self.leader = None;
         self.role = Role::PreCandidate { votes: Tally::of(cx.id()) };
-        self.await_leader(cx);
-        let (last_index, last_term) = (cx.stable().last_index(), cx.stable().last_term());
+        self.reset_election_timer(cx);
+
+        let LogPosition { term: last_term, index: last_index } = cx.stable().last_position();
         self.send_to_voters(Message::PreVote { term: cx.stable().term, last_index, last_term }, cx);
-        self.campaign_if_it_would_win(cx);
+        self.count_pre_votes(cx);
     }
 
     /// A voter would grant its vote "if the candidate's log is sufficiently up-to-date, and the voters have not
     /// received heartbeats from a valid leader for at least a baseline election timeout" (9.6).
-    pub(super) fn on_pre_vote(&mut self, from: NodeId, term: Term, log: (Term, Index), cx: &mut Context<Self>) {
-        let current = cx.stable().term;
-        let granted = term == current
-            && Self::is_up_to_date(log, cx)
-            && (!self.has_leader() || cx.config().bugs.makes(Bug::PreVoteIgnoresLeader));
-        if !self.leads() && cx.config().bugs.makes(Bug::PreVoteAnswerResetsTimer) {
-            self.await_leader(cx);
-        }
-        cx.send(from, Message::PreVoteResponse { term: current, granted });
+    pub(super) fn on_pre_vote(&mut self, from: NodeId, term: Term, log: LogPosition, cx: &mut Context<Self>) {
+        assert!(log.term <= term, "{from} is in {term}, but has an entry of {}", log.term);
+        let current_term = cx.stable().term;
+
+        let is_eligible = term == current_term && Self::is_up_to_date(log, cx);
+        let granted = is_eligible && !self.has_leader();
+        planted!(cx, Bug::PreVoteIgnoresLeader => let granted = is_eligible);
+
+        // The answer promises nothing, so the voter writes nothing, and its own timer goes on.
+        planted!(cx, Bug::PreVoteAnswerResetsTimer if !self.leads() => self.reset_election_timer(cx));
+        cx.send(from, Message::PreVoteResponse { term: current_term, granted });
     }
 
     pub(super) fn on_pre_vote_response(&mut self, from: NodeId, term: Term, granted: bool, cx: &mut Context<Self>) {
-        if term < cx.stable().term || !granted {
-            return;
-        }
-        if let Role::PreCandidate { votes } = &mut self.role {
+        let Role::PreCandidate { votes } = &mut self.role else { return };
+        if granted && term == cx.stable().term {
             votes.add(from);
-            self.campaign_if_it_would_win(cx);
+            self.count_pre_votes(cx);
         }
     }
 
-    fn campaign_if_it_would_win(&mut self, cx: &mut Context<Self>) {
-        let Role::PreCandidate { votes } = &self.role else { return };
+    fn count_pre_votes(&mut self, cx: &mut Context<Self>) {
+        let Role::PreCandidate { votes } = &self.role else { unreachable!("only a pre-candidate has pre-votes") };
         if self.is_quorum(votes, cx.nodes()) {
-            self.start_election(false, cx);
+            self.start_election(Campaign::Timeout, cx);
         }
     }
 
@@ -57,50 +63,48 @@ impl Raft {
     /// leader, it does not update its term or grant its vote." (4.2.3) `RequestVoteNow` is exempt: the leader itself
     /// has asked for that election.
     pub(super) fn ignores(&self, message: &Message, cx: &Context<Self>) -> bool {
-        let disturbs = cx.config().check_quorum && self.has_leader();
-        matches!(message, Message::RequestVote { .. }) && disturbs
-            || matches!(message, Message::RequestVoteNow { .. })
-                && disturbs
-                && cx.config().bugs.makes(Bug::TransferIgnored)
+        let protects_leader = cx.config().check_quorum && self.has_leader();
+        let is_ignored = protects_leader && matches!(message, Message::RequestVote { .. });
+        planted!(cx, Bug::TransferIgnored if protects_leader && matches!(message, Message::RequestVoteNow { .. }) =>
+            return true);
+        is_ignored
     }
 
     /// Whether this node leads or has recently heard from a leader.
     fn has_leader(&self) -> bool {
-        self.recent || matches!(self.role, Role::Leader { .. })
+        self.has_recent_leader || self.leads()
     }
 
     /// Starts the period in which this node ignores candidates: the shortest election timeout. A node also does this at
     /// its start. It may have heard from a leader just before a crash, and its vote could break that leader's lease.
     pub(super) fn remember_leader(&mut self, cx: &mut Context<Self>) {
-        self.recent = true;
-        cx.set_timer(Timer::Recency, cx.config().election_timeout.min);
+        if cx.config().pre_vote || cx.config().check_quorum {
+            self.has_recent_leader = true;
+            cx.set_timer(Timer::Recency, cx.config().election_timeout.min);
+        }
     }
 
     /// "A leader steps down if an election timeout elapses without a successful round of heartbeats to a majority of
     /// its cluster; this allows clients to retry their requests with another server." (6.2)
     pub(super) fn check_quorum(&mut self, cx: &mut Context<Self>) {
-        let Role::Leader { extras: Extras { active, .. }, .. } = &mut self.role else { return };
-        active.add(cx.id());
-        let bugs = &cx.config().bugs;
-        let kept = if bugs.makes(Bug::AnswersNeverCleared) { active.clone() } else { Tally::default() };
-        let answered = std::mem::replace(active, kept);
-        if self.is_quorum(&answered, cx.nodes()) || cx.config().bugs.makes(Bug::NoCheckQuorum) {
+        let Role::Leader { extras, .. } = &mut self.role else { return };
+
+        // Each period needs new answers.
+        let active = std::mem::take(&mut extras.active).with(cx.id());
+        planted!(cx, Bug::AnswersNeverCleared => extras.active = active.clone());
+
+        let has_quorum = self.is_quorum(&active, cx.nodes());
+        planted!(cx, Bug::NoCheckQuorum => let has_quorum = true);
+        if has_quorum {
             cx.set_timer(Timer::Quorum, cx.config().election_timeout.max);
         } else {
             self.leader = None;
-            self.follow(cx);
-        }
-    }
-
-    /// Records that a node has answered the leader in the current term.
-    pub(super) fn note_active(&mut self, from: NodeId, cx: &Context<Self>) {
-        if let (true, Role::Leader { extras, .. }) = (cx.config().check_quorum, &mut self.role) {
-            extras.active.add(from);
+            self.become_follower(cx);
         }
     }
 
     /// Sets the timers for the optional tasks of a leader.
-    pub(super) fn set_duties(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn set_leader_timers(&mut self, cx: &mut Context<Self>) {
         if cx.config().check_quorum {
             cx.set_timer(Timer::Quorum, cx.config().election_timeout.max);
         }
@@ -112,8 +116,9 @@ impl Raft {
         }
     }
 
-    /// Cancels the timers for the optional tasks of a leader.
-    pub(super) fn drop_duties(&self, cx: &mut Context<Self>) {
+    /// Cancels the heartbeats, and the timers for the optional tasks.
+    pub(super) fn cancel_leader_timers(&self, cx: &mut Context<Self>) {
+        cx.cancel_timer(Timer::Heartbeat);
         if cx.config().check_quorum {
             cx.cancel_timer(Timer::Quorum);
         }
@@ -122,6 +127,15 @@ impl Raft {
         }
         if cx.config().transfer.is_some() {
             cx.cancel_timer(Timer::Transfer);
+        }
+    }
+}
+
+impl Extras {
+    /// Records that a node has answered the leader in the current term.
+    pub(super) fn mark_active(&mut self, node: NodeId, config: &Config) {
+        if config.check_quorum {
+            self.active.add(node);
         }
     }
 }

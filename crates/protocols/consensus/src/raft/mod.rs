@@ -45,7 +45,10 @@
 //! | `transfer` | leadership transfer | thesis, 3.10 |
 //!
 //! `message`, `disk` and `state` are the tables of figure 2, and `config` contains the options. `node` dispatches
-//! events, `waits` explains why a node makes no progress, and `bugs` lists the planted bugs.
+//! events. `protocol`, `features`, `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
+//!
+//! **Assertions** state what a node can know on its own. Safety concerns several nodes, so splitbrain checks it after
+//! every step, from the facts that the nodes emit and the replies that clients get.
 //!
 //! **Additions to figure 2 that are always on.**
 //! - A new leader appends a no-op (8). It cannot commit entries of earlier terms by counting replicas (5.4.2), so
@@ -55,6 +58,7 @@
 //! - A message carries up to `batch` entries. A follower that lags behind receives the next batch as soon as it has
 //!   acknowledged the previous one. New requests are sent at once, together with all entries that are not
 //!   acknowledged yet.
+//! - A follower whose disk was replaced gets the whole log again.
 //!
 //! **Options in [`Config`].**
 //!
@@ -88,7 +92,9 @@ mod hosted;
 mod hosted_log;
 mod membership;
 mod message;
+mod mistakes;
 mod node;
+mod protocol;
 mod reads;
 mod replication;
 mod state;

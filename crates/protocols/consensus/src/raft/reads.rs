@@ -15,26 +15,31 @@
 //!
 //! What is left out: followers do not answer reads. They redirect clients to the leader.
 
-use crate::raft::{Bug, Message, Raft, Reads, Role};
-use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId, Revision};
+use crate::raft::{Message, Raft, Reads, Role};
+use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::Term;
 use splitbrain_families::store::{Key, Reply};
 
 impl Raft {
     /// Handles a read at the leader.
     pub(super) fn on_read(&mut self, request: RequestId, key: Key, cx: &mut Context<Self>) {
-        let (commit, applied) = (self.commit, self.applied);
         let Role::Leader { begins, extras, .. } = &mut self.role else { return };
-        let mut index = commit.max(*begins);
-        if cx.config().bugs.makes_if(Bug::ReadIndexBeforeOwnCommit, || commit < *begins) {
-            index = commit;
+
+        // Until its no-op commits, a new leader does not know how far its predecessors have committed.
+        let read_index = self.commit_index.max(*begins);
+        planted!(cx, Bug::ReadIndexBeforeOwnCommit => let read_index = self.commit_index);
+
+        // During a lease, no other leader can exist.
+        let uses_leases = cx.config().reads == Reads::Lease && extras.readings.may_lease();
+        let is_leased = uses_leases && self.last_applied >= read_index && extras.readings.is_leased_at(cx.now());
+        planted!(cx, Bug::ReadsLocally => let is_leased = true);
+        if is_leased {
+            return cx.reply(request, Outcome::Done(Reply::Value(self.state_machine.value(key))));
         }
-        let lease = cx.config().reads == Reads::Lease && extras.readings.may_lease();
-        let leased = lease && applied >= index && extras.readings.is_leased_at(cx.now());
-        if leased || cx.config().bugs.makes(Bug::ReadsLocally) {
-            return cx.reply(request, Outcome::Done(Reply::Value(self.machine.value(key))));
-        }
-        if extras.readings.wait(request, key, index) {
+
+        // A round that is under way began before this read, and proves nothing about it. The next one will follow.
+        if extras.readings.wait(request, key, read_index) {
             self.begin_round(cx);
         }
     }
@@ -42,9 +47,13 @@ impl Raft {
     /// Starts a new round, which asks all voters whether this node is still the leader.
     fn begin_round(&mut self, cx: &mut Context<Self>) {
         let now = if cx.config().reads == Reads::Lease { cx.now() } else { Nanos::ZERO };
-        let Role::Leader { extras, .. } = &mut self.role else { return };
+        let Role::Leader { extras, .. } = &mut self.role else { unreachable!("only a leader answers reads") };
+        assert!(!extras.readings.is_under_way(), "one round at a time");
+
         let round = extras.readings.begin_round(cx.id(), now);
         self.send_to_voters(Message::Confirm { term: cx.stable().term, round }, cx);
+
+        // A single voter confirms itself.
         self.end_round_if_confirmed(cx);
     }
 
@@ -64,37 +73,32 @@ impl Raft {
             }
             return;
         }
-        let message = Message::Confirm { term: cx.stable().term, round: readings.round() };
-        let silent: Vec<NodeId> = cx.peers().filter(|peer| !readings.answered().has(*peer)).collect();
-        for peer in silent {
-            if self.is_member(peer) {
-                cx.send(peer, message.clone());
-            }
+
+        for peer in cx.peers().filter(|peer| self.is_member(*peer) && !readings.answered().has(*peer)) {
+            cx.send(peer, Message::Confirm { term: cx.stable().term, round: readings.round() });
         }
     }
 
     /// Confirms the sender's leadership, unless this node knows a higher term.
     pub(super) fn on_confirm(&mut self, from: NodeId, term: Term, round: u64, cx: &mut Context<Self>) {
-        let current = cx.stable().term;
-        if term == current {
-            self.hear_leader(from, cx);
+        let current_term = cx.stable().term;
+        if term == current_term {
+            self.recognize_leader(from, cx);
         }
 
-        // Each term counts its rounds from 1. The sender may lead again, and must not take this answer for one to the
+        // Each term counts its rounds from 1. The sender may lead again, and must not take this answer for one to a
         // round of its new term.
-        let round = if term < current && cx.revision() > Revision::Fifth { 0 } else { round };
-        cx.send(from, Message::Confirmed { term: current, round });
+        let confirmed = if term == current_term { round } else { 0 };
+        formerly!(cx, Revision::Fifth => let confirmed = round);
+        cx.send(from, Message::Confirmed { term: current_term, round: confirmed });
     }
 
     pub(super) fn on_confirmed(&mut self, from: NodeId, term: Term, round: u64, cx: &mut Context<Self>) {
-        if term < cx.stable().term {
-            return;
-        }
-        self.note_active(from, cx);
-        let Role::Leader { extras, .. } = &mut self.role else { return };
-        let latest = extras.readings.round();
-        let early = round < latest && cx.config().bugs.makes(Bug::EarlierRoundCounted);
-        let round = if early { latest } else { round };
+        let (true, Role::Leader { extras, .. }) = (term == cx.stable().term, &mut self.role) else { return };
+        extras.mark_active(from, cx.config());
+
+        // Only the latest round counts. Since an earlier one, the voter may have elected another leader.
+        planted!(cx, Bug::EarlierRoundCounted => let round = round.max(extras.readings.round()));
         if extras.readings.answer(from, round) {
             self.end_round_if_confirmed(cx);
         }
@@ -105,28 +109,20 @@ impl Raft {
         if !self.is_quorum(extras.readings.answered(), cx.nodes()) {
             return;
         }
+
         let Role::Leader { extras, .. } = &mut self.role else { return };
-        let again = extras.readings.end_round(cx.config().lease());
+        let needs_next_round = extras.readings.end_round(cx.config().lease());
         self.answer_reads(cx);
-        if again {
+        if needs_next_round {
             self.begin_round(cx);
         }
     }
 
     /// Answers all reads whose round is complete and whose read index is applied.
     pub(super) fn answer_reads(&mut self, cx: &mut Context<Self>) {
-        let applied = self.applied;
         let Role::Leader { extras, .. } = &mut self.role else { return };
-        for (request, key) in extras.readings.take_ready(applied) {
-            cx.reply(request, Outcome::Done(Reply::Value(self.machine.value(key))));
-        }
-    }
-
-    /// Refuses all pending reads when this node stops leading. Clients ask the next leader.
-    pub(super) fn abandon_reads(&mut self, cx: &mut Context<Self>) {
-        let Role::Leader { extras, .. } = &mut self.role else { return };
-        for request in extras.readings.abandon() {
-            cx.reply(request, Outcome::Refused("it does not lead any more"));
+        for (request, key) in extras.readings.take_ready(self.last_applied) {
+            cx.reply(request, Outcome::Done(Reply::Value(self.state_machine.value(key))));
         }
     }
 }

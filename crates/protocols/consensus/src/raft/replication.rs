@@ -1,7 +1,9 @@
 //! Log replication (section 5.3).
 
-use crate::raft::{Bug, Change, Message, Progress, Raft, Role, Timer};
-use splitbrain_core::node::{Context, NodeId, Revision};
+use crate::raft::disk::LogPosition;
+use crate::raft::{Change, Message, Progress, Raft, Role, Timer};
+use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 
 impl Raft {
@@ -9,22 +11,24 @@ impl Raft {
     pub(super) fn append_as_leader(&mut self, command: Command, cx: &mut Context<Self>) {
         let index = cx.stable().last_index().next();
         let entry = Entry { term: cx.stable().term, command };
-        self.take_note(index, &command);
-        let lazy = cx.config().lazy_append;
-        if lazy {
+        self.apply_configuration(index, &command);
+
+        let Role::Leader { progress, .. } = &mut self.role else { unreachable!("only a leader creates entries") };
+        let own = &mut progress[cx.id().index()];
+        own.next = index.next();
+
+        if cx.config().lazy_append {
+            // The followers get the entry at once, and the leader counts itself later, in `on_own_append`.
             cx.write_lazy(Change::Append { index, entry });
+            planted!(cx, Bug::LazyAppendCounted => own.matched = index);
         } else {
+            // All later messages wait until the entry is durable, so the leader can count itself now.
             cx.write(Change::Append { index, entry });
+            own.matched = index;
         }
-        if let Role::Leader { progress, .. } = &mut self.role {
-            let own = &mut progress[cx.id().index()];
-            own.next = index.next();
-            // After a normal write, all messages wait until the entry is durable. So the leader can count itself now.
-            if !lazy || cx.config().bugs.makes(Bug::LazyAppendCounted) {
-                own.matched = index;
-            }
-        }
-        self.advance_commit(cx);
+
+        // A single voter is a majority.
+        self.advance_commit_index(cx);
     }
 
     /// "The leader may even commit an entry before it has been written to the leader's own disk, if a majority of
@@ -32,9 +36,10 @@ impl Raft {
     pub(super) fn on_own_append(&mut self, durable: Index, cx: &mut Context<Self>) {
         let Role::Leader { progress, .. } = &mut self.role else { return };
         let own = &mut progress[cx.id().index()];
+
         if durable > own.matched {
             own.matched = durable;
-            self.advance_commit(cx);
+            self.advance_commit_index(cx);
         }
     }
 
@@ -42,14 +47,17 @@ impl Raft {
     /// maintain their authority." (5.2) Here a heartbeat also carries the entries from `nextIndex` on, which repeats
     /// lost messages. With pipelining, the follower rejects it instead, and the leader goes back.
     pub(super) fn send_heartbeats(&mut self, cx: &mut Context<Self>) {
+        // Messages that are still unanswered may be lost, and must not hold their follower back for ever.
         if let Role::Leader { progress, .. } = &mut self.role {
             progress.iter_mut().for_each(|follower| follower.inflight = 0);
         }
         self.replicate_to_all(cx);
-        // A follower must hear from its leader even if its pipeline is stuck.
+
+        // A follower must hear from its leader even if its pipeline is stuck. etcd has such a message too.
         if Self::pipelines(cx) {
             self.send_bare_heartbeats(cx);
         }
+
         self.repeat_round(cx);
         cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
     }
@@ -57,42 +65,48 @@ impl Raft {
     /// Sends every follower the entries that it lacks, up to the limit of `max_inflight`.
     pub(super) fn replicate_to_all(&mut self, cx: &mut Context<Self>) {
         for peer in cx.peers() {
-            if self.is_member(peer) {
-                self.replicate(peer, cx);
-            }
+            self.replicate(peer, cx);
         }
     }
 
+    /// "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex"
+    /// (figure 2, rules for leaders).
     fn replicate(&mut self, peer: NodeId, cx: &mut Context<Self>) {
-        let Role::Leader { progress, .. } = &mut self.role else { return };
+        // The latest commit may have removed the follower, or the leader itself.
+        let (true, Role::Leader { progress, .. }) = (self.is_member(peer), &mut self.role) else { return };
         let follower = &mut progress[peer.index()];
-        if let Some(most) = cx.config().max_inflight {
-            if follower.inflight >= most {
+        assert!(follower.matched < follower.next, "matchIndex is below nextIndex");
+
+        if let Some(max_inflight) = cx.config().max_inflight {
+            if follower.inflight >= max_inflight {
                 return;
             }
             follower.inflight += u32::from(follower.next <= cx.stable().last_index());
         }
+
+        // The leader no longer has the entries that its snapshot covers.
         let prev_index = follower.next.previous();
-        let disk = cx.stable();
-        if prev_index < disk.snapshot_index() {
+        if prev_index < cx.stable().snapshot_index() {
             return self.send_snapshot(peer, cx);
         }
-        let single = disk.last_index() > follower.next && cx.sometimes(cx.config().sometimes.single_entry);
-        let (most, disk) = (if single { 1 } else { cx.config().batch }, cx.stable());
-        let prev_term = disk.term_at(prev_index).expect("nextIndex lies within the leader's log");
-        let entries = disk.entries_after(prev_index, most).to_vec();
+
+        let is_single = cx.stable().last_index() > follower.next && cx.sometimes(cx.config().sometimes.single_entry);
+        let entries = cx.stable().entries_after(prev_index, if is_single { 1 } else { cx.config().batch }).to_vec();
+        let prev_term = cx.stable().term_at(prev_index).expect("nextIndex lies within the leader's log");
 
         // The leader assumes that the message arrives, and advances nextIndex at once (thesis, 10.2.2).
         if Self::pipelines_to(follower, cx) {
             follower.next = Index(follower.next.0 + entries.len() as u64);
         }
 
-        let (term, leader_commit) = (disk.term, self.commit);
+        let (term, leader_commit) = (cx.stable().term, self.commit_index);
         cx.send(peer, Message::AppendEntries { term, prev_index, prev_term, entries, leader_commit });
     }
 
     fn pipelines(cx: &Context<Self>) -> bool {
-        cx.config().max_inflight.is_some_and(|most| most > 1) && cx.revision() > Revision::Fifth
+        let pipelines = cx.config().max_inflight.is_some_and(|max_inflight| max_inflight > 1);
+        formerly!(cx, Revision::Fifth => let pipelines = false);
+        pipelines
     }
 
     /// Returns whether a follower gets each entry only once. Until the leader knows where their logs match, it cannot
@@ -106,50 +120,55 @@ impl Raft {
         &mut self,
         from: NodeId,
         term: Term,
-        (prev_index, prev_term): (Index, Term),
+        prev: LogPosition,
         entries: Vec<Entry>,
         leader_commit: Index,
         cx: &mut Context<Self>,
     ) {
-        let current = cx.stable().term;
-        // 1. "Reply false if term < currentTerm."
-        if term < current && !cx.config().bugs.makes(Bug::LowerTermAppendAccepted) {
-            return cx.send(from, Message::AppendResponse { term: current, success: false, index: Index(0) });
+        let current_term = cx.stable().term;
+        assert!(!(self.leads() && term == current_term), "{} and {from} both lead {term}", cx.id());
+
+        // 1. "Reply false if term < currentTerm." The reply tells a deposed leader of the new term.
+        let is_stale = term < current_term;
+        planted!(cx, Bug::LowerTermAppendAccepted => let is_stale = false);
+        if is_stale {
+            return cx.send(from, Message::AppendResponse { term: current_term, success: false, index: Index(0) });
         }
-        let leads = matches!(self.role, Role::Leader { .. });
-        assert!(!leads || term < current, "{} and {from} both lead {term}", cx.id());
-        self.hear_leader(from, cx);
-        // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm." All entries
-        // that a snapshot covers are committed, so they match.
-        let found = cx.stable().term_at(prev_index);
-        let matches = found == Some(prev_term)
-            || prev_index < cx.stable().snapshot_index()
-            || found.is_some() && cx.config().bugs.makes(Bug::PrevTermUnchecked);
+        self.recognize_leader(from, cx);
+
+        // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm." By
+        // induction, a match means that the logs are equal up to there. What a snapshot covers is committed, so it
+        // matches too.
+        let matches = cx.stable().term_at(prev.index) == Some(prev.term) || prev.index < cx.stable().snapshot_index();
+        planted!(cx, Bug::PrevTermUnchecked => let matches = prev.index <= cx.stable().last_index());
         if !matches {
-            return self.refuse(from, prev_index, cx);
+            return self.reject_entries(from, prev.index, cx);
         }
-        let last_new = Index(prev_index.0 + entries.len() as u64);
-        self.append_as_follower(prev_index, entries, cx);
-        let mut known = last_new;
-        let past = || leader_commit.min(cx.stable().last_index()) > leader_commit.min(last_new);
-        if cx.config().bugs.makes_if(Bug::CommitPastNewEntries, past) {
-            known = cx.stable().last_index();
-        }
-        // 5. "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)." The end of
-        // the log would be wrong: it may contain entries that the leader does not have.
-        self.commit_to(leader_commit.min(known), cx);
-        let mut index = last_new;
-        if cx.config().bugs.makes_if(Bug::AcknowledgesOwnLastIndex, || cx.stable().last_index() != last_new) {
-            index = cx.stable().last_index();
-        }
-        cx.send(from, Message::AppendResponse { term: current, success: true, index });
+
+        // 3. and 4.
+        let last_new = Index(prev.index.0 + entries.len() as u64);
+        self.append_as_follower(prev.index, entries, cx);
+
+        // 5. "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)." Beyond that
+        // entry, the log may still have entries of another leader.
+        let commit_index = leader_commit.min(last_new);
+        planted!(cx, Bug::CommitPastNewEntries => let commit_index = leader_commit.min(cx.stable().last_index()));
+        self.commit_to(commit_index, cx);
+
+        // For the same reason, the follower acknowledges only what this message has matched.
+        let response = Message::AppendResponse { term: current_term, success: true, index: last_new };
+        planted!(cx, Bug::AcknowledgesOwnLastIndex => let response =
+            Message::AppendResponse { term: current_term, success: true, index: cx.stable().last_index() });
+        cx.send(from, response);
     }
 
     /// Rejects entries that do not fit, and reports where the log ends. With `fast_backtracking`, it reports "the term
     /// of the conflicting entry and the first index it stores for that term" (5.3).
-    fn refuse(&self, leader: NodeId, prev_index: Index, cx: &mut Context<Self>) {
+    fn reject_entries(&self, leader: NodeId, prev_index: Index, cx: &mut Context<Self>) {
+        assert!(prev_index > Index(0), "all logs match at index 0");
         let disk = cx.stable();
         let (term, last) = (disk.term, disk.last_index());
+
         let message = match disk.term_at(prev_index) {
             Some(conflict_term) if cx.config().fast_backtracking => {
                 Message::Conflict { term, conflict_term, index: disk.begin_of(conflict_term) }
@@ -164,77 +183,83 @@ impl Raft {
 
     /// Step 3: "If an existing entry conflicts with a new one (same index but different terms), delete the existing
     /// entry and all that follow it." Step 4: "Append any new entries not already in the log."
-    ///
-    /// Only a conflict truncates the log. A delayed message may end before entries that have been appended since.
     fn append_as_follower(&mut self, prev_index: Index, entries: Vec<Entry>, cx: &mut Context<Self>) {
-        if cx.config().bugs.makes_if(Bug::TruncatesToPrevIndex, || prev_index < cx.stable().last_index()) {
-            self.cut_behind(prev_index, cx);
-        }
-        let mut index = prev_index;
-        for entry in entries {
-            index = index.next();
-            if index <= cx.stable().snapshot_index() {
+        planted!(cx, Bug::TruncatesToPrevIndex if prev_index < cx.stable().last_index() =>
+            self.truncate_after(prev_index, cx));
+
+        for (index, entry) in (prev_index.next().0..).map(Index).zip(entries) {
+            // A delayed message repeats entries that the log has. Acknowledged entries may follow them, and must stay.
+            let existing = cx.stable().term_at(index);
+            if existing == Some(entry.term) || index <= cx.stable().snapshot_index() {
                 continue;
             }
-            match cx.stable().term_at(index) {
-                Some(term) if term == entry.term => continue,
-                Some(_) if cx.config().bugs.makes(Bug::ConflictKeepsTheTail) => {}
-                Some(_) => self.cut_behind(index.previous(), cx),
-                None => {}
+
+            // The leader has all committed entries, so a conflicting one and those after it are not committed.
+            let conflicts = existing.is_some();
+            planted!(cx, Bug::ConflictKeepsTheTail => let conflicts = false);
+            if conflicts {
+                self.truncate_after(index.previous(), cx);
             }
-            self.take_note(index, &entry.command);
-            if cx.config().bugs.makes(Bug::AppendNotSynced) {
-                cx.write_lazy(Change::Append { index, entry });
-            } else {
-                cx.write(Change::Append { index, entry });
-            }
+
+            self.apply_configuration(index, &entry.command);
+            cx.write(Change::Append { index, entry });
+            planted!(cx, Bug::AppendNotSynced => cx.skip_sync());
         }
     }
 
-    /// "If successful: update nextIndex and matchIndex for follower. If AppendEntries fails because of log
-    /// inconsistency: decrement nextIndex and retry." (figure 2, rules for leaders)
-    pub(super) fn on_append_response(
-        &mut self,
-        from: NodeId,
-        term: Term,
-        success: bool,
-        index: Index,
-        cx: &mut Context<Self>,
-    ) {
-        let last = cx.stable().last_index();
-        if term < cx.stable().term {
-            return;
+    /// Deletes the entries after `last`.
+    pub(super) fn truncate_after(&mut self, last: Index, cx: &mut Context<Self>) {
+        assert!(last < cx.stable().last_index(), "{} has no entry after {last}", cx.id());
+
+        cx.write(Change::Truncate { last });
+        if self.configuration.is_some_and(|latest| latest.index > last) {
+            self.restore_configuration(cx);
         }
-        self.note_active(from, cx);
-        let Role::Leader { progress, .. } = &mut self.role else { return };
+    }
+
+    /// Counts an answer to `AppendEntries`, and returns the progress of its sender.
+    ///
+    /// Returns `None` for an answer of an earlier term. It is about a log that the leader may no longer have.
+    fn receive_response(&mut self, from: NodeId, term: Term, cx: &Context<Self>) -> Option<&mut Progress> {
+        let (true, Role::Leader { progress, extras, .. }) = (term == cx.stable().term, &mut self.role) else {
+            return None;
+        };
+        extras.mark_active(from, cx.config());
+
         let follower = &mut progress[from.index()];
         follower.inflight = follower.inflight.saturating_sub(1);
-        if !success {
-            // Continue after the end of the follower's log, and at least one entry earlier than before.
-            return self.go_back(from, index.next(), cx);
-        }
-        // A follower's log can be longer than the leader's. The extra entries do not match.
-        let index = index.min(last);
-        let advanced = index > follower.matched;
-        let passes_commit = follower.matched <= self.commit && index > self.commit;
-        self.missing.0 = self.missing.0.saturating_sub(passes_commit.into());
-        follower.matched = follower.matched.max(index);
-        follower.next = follower.next.max(index.next());
-        let lags = follower.next <= last;
-        if advanced {
-            if self.missing.0 == 0 {
-                self.advance_commit(cx);
-            }
-            if lags && self.is_member(from) {
-                self.replicate(from, cx);
-            }
-            self.after_progress(cx);
-        }
+        Some(follower)
     }
 
-    /// Checks whether a learner can become a voter, or whether the successor can take over.
-    fn after_progress(&mut self, cx: &mut Context<Self>) {
-        if self.members.is_some() {
+    /// "If successful: update nextIndex and matchIndex for follower." (figure 2, rules for leaders)
+    pub(super) fn on_append_success(&mut self, from: NodeId, term: Term, index: Index, cx: &mut Context<Self>) {
+        let (last_index, commit_index) = (cx.stable().last_index(), self.commit_index);
+        let Some(follower) = self.receive_response(from, term, cx) else { return };
+
+        // Whatever a follower claims, nextIndex must stay within the leader's log.
+        let index = index.min(last_index);
+
+        // Answers can be repeated or overtaken, so matchIndex only grows.
+        if index <= follower.matched {
+            return;
+        }
+        let passes_commit = follower.matched <= commit_index && index > commit_index;
+        follower.matched = index;
+        follower.next = follower.next.max(index.next());
+        let lags = follower.next <= last_index;
+
+        self.missing_acks.0 = self.missing_acks.0.saturating_sub(passes_commit.into());
+        if self.missing_acks.0 == 0 {
+            self.advance_commit_index(cx);
+        }
+
+        // A follower that catches up gets one batch for each answer, instead of one for each heartbeat.
+        if lags {
+            self.replicate(from, cx);
+        }
+
+        // A learner or a successor may have caught up.
+        if self.configuration.is_some() {
             self.advance_membership(cx);
         }
         if cx.config().transfer.is_some() {
@@ -243,54 +268,32 @@ impl Raft {
     }
 
     /// "With this information, the leader can decrement nextIndex to bypass all of the conflicting entries in that
-    /// term" (5.3). It continues after its own last entry of that term, if it has one.
-    pub(super) fn on_conflict(
-        &mut self,
-        from: NodeId,
-        term: Term,
-        conflict_term: Term,
-        index: Index,
-        cx: &mut Context<Self>,
-    ) {
-        let disk = cx.stable();
-        if term < disk.term {
-            return;
-        }
-        let behind = disk.begin_of(conflict_term.next());
-        let has = conflict_term > Term(0) && disk.term_at(behind.previous()) == Some(conflict_term);
-        self.note_active(from, cx);
-        let Role::Leader { progress, .. } = &mut self.role else { return };
-        let follower = &mut progress[from.index()];
-        follower.inflight = follower.inflight.saturating_sub(1);
-        self.go_back(from, if has { behind } else { index }, cx);
+    /// term" (5.3). Returns where to continue: after the leader's last entry of that term, or else at the follower's
+    /// first one.
+    pub(super) fn bypass_conflict(conflict: LogPosition, cx: &Context<Self>) -> Index {
+        let after_term = cx.stable().begin_of(conflict.term.next());
+        let has_term = conflict.term > Term(0) && cx.stable().term_at(after_term.previous()) == Some(conflict.term);
+        if has_term { after_term } else { conflict.index }
     }
 
-    /// Moves `nextIndex` back and tries again. It never moves below `matchIndex`, because a delayed rejection may
-    /// arrive after a success.
-    fn go_back(&mut self, from: NodeId, to: Index, cx: &mut Context<Self>) {
-        let Role::Leader { progress, .. } = &mut self.role else { return };
-        let follower = &mut progress[from.index()];
+    /// "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry." (figure 2, rules for
+    /// leaders) The logs cannot match from `hint` on.
+    pub(super) fn on_append_failure(&mut self, from: NodeId, term: Term, hint: Index, cx: &mut Context<Self>) {
+        let Some(follower) = self.receive_response(from, term, cx) else { return };
 
-        // A follower with a new disk no longer has the entries that it has acknowledged.
-        if to <= follower.matched && cx.was_replaced(from) {
+        // The paper's disks never fail. If an operator has replaced one, its acknowledgements no longer hold.
+        if hint <= follower.matched && cx.was_replaced(from) {
             follower.matched = Index(0);
         }
 
         // In a pipeline, a rejection means that an earlier message has not arrived.
-        let back = if Self::pipelines_to(follower, cx) { follower.matched } else { to.min(follower.next.previous()) };
-        let next = back.max(follower.matched.next());
-        let moved = next != follower.next;
-        follower.next = next;
-        if moved && self.is_member(from) {
-            self.replicate(from, cx);
-        }
-    }
+        let next = if Self::pipelines_to(follower, cx) { follower.matched } else { hint.min(follower.next.previous()) };
 
-    /// Truncates the log after `last`. A configuration in the deleted part is no longer valid.
-    pub(super) fn cut_behind(&mut self, last: Index, cx: &mut Context<Self>) {
-        cx.write(Change::Truncate { last });
-        if self.members.is_some_and(|(at, _)| at > last) {
-            self.reread_members(cx);
+        // A delayed rejection may arrive after a success, and must not undo it.
+        let next = next.max(follower.matched.next());
+        if next != follower.next {
+            follower.next = next;
+            self.replicate(from, cx);
         }
     }
 }

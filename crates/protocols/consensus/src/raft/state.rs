@@ -43,7 +43,7 @@ pub enum Role {
     Leader {
         /// The progress of each node, including the leader, by node number.
         progress: Vec<Progress>,
-        /// The requests that this leader has appended and not yet answered.
+        /// The pending requests: this leader has appended them, and not yet answered them.
         asked: SortedSet<RequestId>,
         /// The index of its no-op, the first entry of its term.
         begins: Index,
@@ -82,30 +82,36 @@ pub struct Progress {
     pub inflight: u32,
 }
 
+/// The latest configuration in a log, committed or not.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct LatestConfiguration {
+    pub index: Index,
+    pub members: Configuration,
+}
+
 /// "Volatile state on all servers."
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Raft {
     pub(super) role: Role,
-    /// The vote in the current term. It differs from the one on disk only with a planted bug.
+    /// `votedFor`: the vote in the current term, as on disk.
     pub(super) voted_for: Option<NodeId>,
     /// The leader of the current term, if this node has heard from one.
     pub(super) leader: Option<NodeId>,
     /// Whether the node has heard from a leader within the shortest election timeout. Used by `pre_vote` and
     /// `check_quorum`.
-    pub(super) recent: bool,
+    pub(super) has_recent_leader: bool,
     /// `commitIndex`: the index of the last entry that is known to be committed.
-    pub(super) commit: Index,
+    pub(super) commit_index: Index,
     /// `lastApplied`: the index of the last entry that the store has applied.
-    pub(super) applied: Index,
-    pub(super) machine: Machine,
+    pub(super) last_applied: Index,
+    pub(super) state_machine: Machine,
     /// Whether a host must execute the entries before a snapshot may replace them.
     pub(super) is_hosted: bool,
-    /// The latest configuration in the log, committed or not, with its index. `None` if all nodes are permanent
-    /// members.
-    pub(super) members: Option<(Index, Configuration)>,
+    /// `None` if all nodes are permanent members.
+    pub(super) configuration: Option<LatestConfiguration>,
     /// A leader can commit nothing before this many more nodes have entries beyond its commit index. Without this
     /// count, each acknowledgement would look at all nodes.
-    pub(super) missing: Cached<u32>,
+    pub(super) missing_acks: Cached<u32>,
 }
 
 /// The state of a node as shown in traces.
@@ -140,12 +146,12 @@ impl fmt::Display for View {
 impl Raft {
     /// Returns the index of the last applied entry. Protocols that run on top of Raft use it to execute new entries.
     pub fn applied(&self) -> Index {
-        self.applied
+        self.last_applied
     }
 
     /// Returns the value of a key after the applied entries. It may be outdated.
     pub fn value(&self, key: Key) -> Vec<Element> {
-        self.machine.value(key)
+        self.state_machine.value(key)
     }
 
     /// Returns the leader of the current term, if known. It may be this node.
@@ -161,11 +167,11 @@ impl Raft {
     /// Whether this node is the leader and has applied its no-op, and so all entries committed in earlier terms
     /// (thesis, 6.4).
     pub fn leads_up_to_date(&self) -> bool {
-        matches!(self.role, Role::Leader { begins, .. } if begins <= self.applied)
+        matches!(self.role, Role::Leader { begins, .. } if begins <= self.last_applied)
     }
 
     /// Returns the view of the node.
-    pub(super) fn look(&self, disk: &Disk) -> View {
+    pub(super) fn to_view(&self, disk: &Disk) -> View {
         let role = match self.role {
             Role::Follower => "follower",
             Role::PreCandidate { .. } => "pre-candidate",
@@ -179,9 +185,9 @@ impl Raft {
             leader: self.leader,
             last_index: disk.last_index(),
             snapshot: disk.snapshot_index(),
-            commit: self.commit,
-            applied: self.applied,
-            members: self.members.map(|(_, members)| members.to_string()),
+            commit: self.commit_index,
+            applied: self.last_applied,
+            members: self.members().map(Configuration::to_string),
         }
     }
 }

@@ -8,24 +8,27 @@
 //! If `transfer` is configured, each leader does this from time to time. It picks the new leader at random among the
 //! voters.
 
-use crate::raft::{Bug, Message, Raft, Role, Timer};
+use crate::raft::election::Campaign;
+use crate::raft::{Message, Raft, Role, Timer};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{LogFact, Term};
 
 impl Raft {
     /// Starts a transfer, or gives up the current one.
-    pub(super) fn on_transfer_time(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn on_transfer_timer(&mut self, cx: &mut Context<Self>) {
         let Some(every) = cx.config().transfer else { return };
-        let id = cx.id();
-        let others: Vec<NodeId> = NodeId::all(cx.nodes()).filter(|node| *node != id && self.may_vote(*node)).collect();
+        let others: Vec<NodeId> = cx.peers().filter(|peer| self.is_voter(*peer)).collect();
         let Role::Leader { extras, .. } = &mut self.role else { return };
-        let waits = extras.successor.filter(|_| cx.config().bugs.makes(Bug::TransferNeverGivenUp));
-        if extras.successor.take().is_some() || others.is_empty() {
-            extras.successor = waits;
+
+        // The successor may be down, and clients are refused for as long as the transfer lasts.
+        let abandoned = extras.successor.take();
+        planted!(cx, Bug::TransferNeverGivenUp if abandoned.is_some() => extras.successor = abandoned);
+        if abandoned.is_some() || others.is_empty() {
             return cx.set_timer(Timer::Transfer, every);
         }
-        let chosen = others[cx.choose(others.len() as u64) as usize];
-        extras.successor = Some(chosen);
+
+        extras.successor = Some(others[cx.choose(others.len() as u64) as usize]);
         cx.set_timer(Timer::Transfer, cx.config().election_timeout.min);
         self.hand_over_if_ready(cx);
     }
@@ -34,28 +37,33 @@ impl Raft {
     pub(super) fn hand_over_if_ready(&mut self, cx: &mut Context<Self>) {
         let Role::Leader { progress, extras, .. } = &mut self.role else { return };
         let Some(successor) = extras.successor else { return };
-        if progress[successor.index()].matched == cx.stable().last_index() {
-            // From now on, voters may accept a candidate at any time, however late this message arrives. The lease is
-            // therefore no longer safe.
-            if !cx.config().bugs.makes(Bug::LeaseKeptWhileHandingOver) {
-                extras.readings.give_up_lease();
-            }
-            cx.fact(LogFact::HandedOver { term: cx.stable().term });
-            cx.send(successor, Message::TimeoutNow { term: cx.stable().term });
-            // The successor needs time for its election. A new entry would make its log outdated.
-            cx.set_timer(Timer::Transfer, cx.config().election_timeout.min);
+        assert_ne!(successor, cx.id(), "a leader is not its own successor");
+
+        // With a shorter log, the successor could lose the election.
+        if progress[successor.index()].matched != cx.stable().last_index() {
+            return;
         }
+        cx.fact(LogFact::HandedOver { term: cx.stable().term });
+        cx.send(successor, Message::TimeoutNow { term: cx.stable().term });
+
+        // The successor needs time for its election. A new entry would make its log outdated.
+        cx.set_timer(Timer::Transfer, cx.config().election_timeout.min);
+
+        // However late the message arrives, voters will accept its receiver at once. No lease is safe from now on.
+        planted!(cx, Bug::LeaseKeptWhileHandingOver => return);
+        extras.readings.give_up_lease();
     }
 
     /// Starts an election at the leader's request.
     pub(super) fn on_timeout_now(&mut self, term: Term, cx: &mut Context<Self>) {
+        // A delayed or repeated message must not start another election.
         let follows = matches!(self.role, Role::Follower | Role::PreCandidate { .. });
         if term != cx.stable().term || !follows || !self.may_campaign(cx.id()) {
             return;
         }
-        if cx.config().pre_vote && cx.config().bugs.makes(Bug::TimeoutNowRunsPreVote) {
-            return self.start_pre_vote(cx);
-        }
-        self.start_election(true, cx);
+
+        // There is no pre-vote: the voters hear from the leader, and would refuse it.
+        planted!(cx, Bug::TimeoutNowRunsPreVote if cx.config().pre_vote => return self.start_pre_vote(cx));
+        self.start_election(Campaign::Transfer, cx);
     }
 }

@@ -16,18 +16,14 @@ impl Raft {
             Role::Follower => match self.leader {
                 None if !self.may_campaign(id) => format!("follower in {term}, not a voter, knows no leader"),
                 None => format!("follower in {term}, knows no leader"),
-                Some(leader) if self.commit < last => {
+                Some(leader) if self.commit_index < last => {
                     format!("follower in {term}, waits until {leader} commits {last}")
                 }
                 Some(leader) => format!("follower in {term} of {leader}"),
             },
-            Role::Candidate { votes } => {
-                let silent = NodeId::all(nodes).filter(|node| self.may_vote(*node) && !votes.has(*node));
-                format!("candidate in {term}, waits for votes from {}", names(silent))
-            }
-            Role::PreCandidate { votes } => {
-                let silent = NodeId::all(nodes).filter(|node| self.may_vote(*node) && !votes.has(*node));
-                format!("pre-candidate in {term}, waits for votes from {}", names(silent))
+            Role::Candidate { votes } | Role::PreCandidate { votes } => {
+                let silent = NodeId::all(nodes).filter(|node| self.is_voter(*node) && !votes.has(*node));
+                format!("{} in {term}, waits for votes from {}", self.to_view(disk).role, names(silent))
             }
             Role::Leader { progress, .. } => {
                 let behind = NodeId::all(nodes)
@@ -36,7 +32,7 @@ impl Raft {
                 let rest = if behind.is_empty() {
                     "has no unacknowledged entries".to_owned()
                 } else {
-                    format!("waits for {behind} to acknowledge {last}, has committed {}", self.commit)
+                    format!("waits for {behind} to acknowledge {last}, has committed {}", self.commit_index)
                 };
                 format!("leader in {term}, {rest}")
             }
@@ -46,7 +42,7 @@ impl Raft {
     /// Returns the votes of a candidate.
     pub(super) fn open_votes(&self, nodes: u32) -> Option<Votes> {
         let (Role::Candidate { votes } | Role::PreCandidate { votes }) = &self.role else { return None };
-        let voters = || NodeId::all(nodes).filter(|node| self.may_vote(*node));
+        let voters = || NodeId::all(nodes).filter(|node| self.is_voter(*node));
         Some(Votes { granted: voters().filter(|node| votes.has(*node)).count() as u32, asked: voters().count() as u32 })
     }
 }
