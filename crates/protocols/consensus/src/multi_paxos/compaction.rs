@@ -12,18 +12,20 @@ use splitbrain_families::replicated_log::LogFact;
 impl MultiPaxos {
     /// Takes a snapshot if `snapshot_every` slots were applied since the last one.
     pub(super) fn compact(&mut self, cx: &mut Context<Self>) {
-        let now = self.applied > cx.stable().compacted() && cx.sometimes(cx.config().sometimes.snapshot_now);
+        let now = self.last_applied > cx.stable().compacted() && cx.sometimes(cx.config().sometimes.snapshot_now);
         let Some(every) = (if now { Some(1) } else { cx.config().snapshot_every }) else { return };
-        let (index, disk) = (self.applied, cx.stable());
+        let (index, disk) = (self.last_applied, cx.stable());
         if index.0 < disk.compacted().0 + every {
             return;
         }
+
         let Some(entry) = disk.entry(index) else { return };
         let members = self.members.clone().map(|mut members| {
             members.forget_before(index.next());
             members
         });
-        let snapshot = Snapshot { index, term: entry.term, configuration: members, machine: self.machine.clone() };
+        let snapshot =
+            Snapshot { index, term: entry.term, configuration: members, machine: self.state_machine.clone() };
         cx.write(Change::Compact { snapshot });
     }
 
@@ -36,29 +38,28 @@ impl MultiPaxos {
 
     /// Installs a snapshot if it is newer than this node's state. All slots that it covers are chosen.
     pub(super) fn on_snapshot(&mut self, snapshot: Snapshot, cx: &mut Context<Self>) {
-        let (index, entry_term) = (snapshot.index, snapshot.term);
         // A leader has proposed every slot that may be chosen, so it learns the result on its own. With changing
         // members this is not certain, because some slots may still be in phase 1.
-        if index <= self.commit || self.members.is_none() && matches!(self.role, Role::Leader { .. }) {
+        if snapshot.index <= self.commit_index || self.members.is_none() && matches!(self.role, Role::Leader { .. }) {
             return;
         }
-        self.heed(entry_term, cx);
-        self.machine = snapshot.machine.clone();
-        self.members = snapshot.configuration.clone();
+
+        self.step_down_if_behind(snapshot.term, cx);
         cx.write(Change::Install { snapshot });
-        (self.commit, self.applied) = (index, index);
-        cx.fact(LogFact::Committed { index, entry_term, term: cx.stable().promised });
+        self.load_snapshot(cx);
+
+        // A candidate may have waited for these slots.
         self.lead_if_promised(cx);
-        self.proceed(cx);
+        self.advance_window(cx);
     }
 
-    /// Loads the snapshot after a restart.
-    pub(super) fn restore(&mut self, cx: &mut Context<Self>) {
+    /// Resets the state machine to the snapshot on disk, if there is one.
+    pub(super) fn load_snapshot(&mut self, cx: &mut Context<Self>) {
         let Some(snapshot) = &cx.stable().snapshot else { return };
         let (index, entry_term) = (snapshot.index, snapshot.term);
-        self.machine = snapshot.machine.clone();
+        self.state_machine = snapshot.machine.clone();
         self.members = snapshot.configuration.clone();
-        (self.commit, self.applied) = (index, index);
+        (self.commit_index, self.last_applied) = (index, index);
         cx.fact(LogFact::Committed { index, entry_term, term: cx.stable().promised });
     }
 }

@@ -11,7 +11,7 @@ impl Consensus for MultiPaxos {
     }
 
     fn last_applied(&self) -> Index {
-        self.applied
+        self.last_applied
     }
 
     fn is_leader(&self) -> bool {

@@ -1,7 +1,8 @@
 //! Chosen slots: how leaders and followers learn of them, and the state machine (PMMC, section 2.3, replicas).
 
 use crate::multi_paxos::{Change, Message, MultiPaxos, Role};
-use splitbrain_core::node::{Context, NodeId, Outcome, Revision};
+use splitbrain_core::marks::formerly;
+use splitbrain_core::node::{Context, NodeId, Outcome};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
 use splitbrain_parts::machine::Answer;
 
@@ -10,13 +11,16 @@ impl MultiPaxos {
     /// commit index, so it has votes for each of them.
     pub(super) fn advance_commit(&mut self, cx: &mut Context<Self>) {
         let Role::Leader { next, votes, .. } = &self.role else { return };
-        let mut commit = self.commit;
+
+        // Slots are chosen in any order, but applied in the order of the log.
+        let mut commit = self.commit_index;
         let is_chosen = |slot: Index| votes.get(&slot).is_none_or(|tally| self.is_quorum(slot, tally, cx.nodes()));
         while commit.next() < *next && is_chosen(commit.next()) {
             commit = commit.next();
         }
+
         let Role::Leader { votes, .. } = &mut self.role else { return };
-        for slot in (self.commit.0 + 1..=commit.0).map(Index) {
+        for slot in (self.commit_index.0 + 1..=commit.0).map(Index) {
             votes.remove(&slot);
         }
         self.commit_to(commit, cx);
@@ -25,8 +29,8 @@ impl MultiPaxos {
     /// Handles the leader's commit index. A leader proposes only one command per slot and term. So if this node has
     /// accepted an entry in the leader's term, that entry is the chosen one. Entries of other terms may differ, and the
     /// node asks for those slots.
-    pub(super) fn hear_of_commit(&mut self, leader: NodeId, term: Term, commit: Index, cx: &mut Context<Self>) {
-        let mut known = self.commit;
+    pub(super) fn on_leader_commit(&mut self, leader: NodeId, term: Term, commit: Index, cx: &mut Context<Self>) {
+        let mut known = self.commit_index;
         while known < commit && cx.stable().entry(known.next()).is_some_and(|entry| entry.term == term) {
             known = known.next();
         }
@@ -40,7 +44,7 @@ impl MultiPaxos {
         if first <= cx.stable().compacted() {
             return self.send_snapshot(from, cx);
         }
-        let commit = self.commit;
+        let commit = self.commit_index;
         let chosen = cx.stable().accepted_from(first).take_while(|(index, _)| *index <= commit);
         let slots: Vec<(Index, Entry)> = chosen.take(cx.config().batch as usize).collect();
         if !slots.is_empty() {
@@ -57,15 +61,19 @@ impl MultiPaxos {
         commit: Index,
         cx: &mut Context<Self>,
     ) {
-        let mut known = self.commit;
+        // A delayed answer may begin before the commit index, or leave a gap after it.
+        let mut known = self.commit_index;
         for (index, entry) in slots {
             if index == known.next() {
-                self.heed(entry.term, cx);
+                self.step_down_if_behind(entry.term, cx);
                 cx.write(Change::Decide { index, entry });
                 known = index;
             }
         }
-        let advanced = known > self.commit;
+
+        // Only an answer that has helped leads to another question. Otherwise each duplicate would start a chain of
+        // them.
+        let advanced = known > self.commit_index;
         self.commit_to(known, cx);
         if advanced && known < commit {
             cx.send(from, Message::CatchUp { first: known.next() });
@@ -75,60 +83,61 @@ impl MultiPaxos {
     /// Stops leading when a command of a higher term was chosen. A late answer to `CatchUp` can be the first news of
     /// that term. If this node went on, its followers would take its commit index for a proof that its own proposals
     /// were chosen.
-    pub(super) fn heed(&mut self, term: Term, cx: &mut Context<Self>) {
-        if cx.revision() <= Revision::Second && self.members.is_none() {
-            return;
-        }
-
+    pub(super) fn step_down_if_behind(&mut self, term: Term, cx: &mut Context<Self>) {
+        formerly!(cx, Revision::Second if self.members.is_none() => return);
         if term > cx.stable().promised && matches!(self.role, Role::Leader { .. }) {
-            self.heard = self.heard.max(term);
-            self.follow(cx);
+            self.preempted_by = self.preempted_by.max(term);
+            self.become_follower(cx);
         }
     }
 
     /// Advances the commit index to `index` and applies the chosen commands in the order of slots. Does nothing if
     /// `index` is not higher.
     pub(super) fn commit_to(&mut self, index: Index, cx: &mut Context<Self>) {
-        if index <= self.commit {
+        if index <= self.commit_index {
             return;
         }
-        self.commit = index;
+        self.commit_index = index;
 
         // A leader writes the index with its next proposal. A sync of its own would make that proposal, and the
         // heartbeats behind it, wait for two syncs. On slow disks, the followers would time out.
-        if !matches!(self.role, Role::Leader { .. }) || cx.revision() <= Revision::Third {
+        let writes_now = !matches!(self.role, Role::Leader { .. });
+        formerly!(cx, Revision::Third => let writes_now = true);
+        if writes_now {
             self.write_commit(cx);
         }
 
         let (term, entry) = (cx.stable().promised, cx.stable().entry(index));
         cx.fact(LogFact::Committed { index, entry_term: entry.map_or(Term(0), |entry| entry.term), term });
-        while self.applied < self.commit {
+        while self.last_applied < self.commit_index {
             self.apply_next(cx);
         }
+
         self.answer_reads(cx);
         if !self.is_hosted {
             self.compact(cx);
         }
-        self.proceed(cx);
+        self.advance_window(cx);
     }
 
     /// Writes the commit index. No message depends on this record: a node that loses it learns the index again.
     pub(super) fn write_commit(&self, cx: &mut Context<Self>) {
-        if cx.stable().commit < self.commit {
-            cx.write_lazy(Change::Commit { index: self.commit });
+        if cx.stable().commit < self.commit_index {
+            cx.write_lazy(Change::Commit { index: self.commit_index });
         }
     }
 
     /// "A replica … performs the command on its state, and responds to the client." (PMMC, 2.3)
     fn apply_next(&mut self, cx: &mut Context<Self>) {
-        self.applied = self.applied.next();
+        self.last_applied = self.last_applied.next();
         // A chosen slot without an entry is a bug. The checks report it, so the node does not panic here.
         let none = Entry { term: cx.stable().promised, command: Command::Noop };
-        let entry = cx.stable().entry(self.applied).unwrap_or(none);
-        self.reconfigure(self.applied, entry, cx);
-        let command = entry.command;
-        let answer = self.machine.apply(&command);
-        cx.fact(LogFact::Applied { index: self.applied, state: self.machine.hash() });
+        let entry = cx.stable().entry(self.last_applied).unwrap_or(none);
+        self.reconfigure(self.last_applied, entry, cx);
+        let answer = self.state_machine.apply(&entry.command);
+        cx.fact(LogFact::Applied { index: self.last_applied, state: self.state_machine.hash() });
+
+        // Only the leader has clients. The command may be of an earlier leader, and answers their request all the same.
         let Role::Leader { asked, .. } = &mut self.role else { return };
         match answer {
             Answer::Reply(request, reply) if asked.remove(&request) => cx.reply(request, Outcome::Done(reply)),

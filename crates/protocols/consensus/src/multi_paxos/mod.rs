@@ -39,8 +39,8 @@
 //!
 //! **Files, by phase.** `election` (phase 1), `replication` (phase 2), `learning` (chosen slots, catching up and the
 //! state machine), `reconfiguration` (which nodes decide in which slot), `compaction`, `reads` and `client`. `message`,
-//! `state`, `config` and `configurations` contain the data types. `node` dispatches events, `waits` explains why a node
-//! makes no progress, and `bugs` lists the planted bugs.
+//! `state`, `config` and `configurations` contain the data types. `node` dispatches events. `protocol`, `features`,
+//! `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
 //!
 //! **Options in [`Config`].** With `snapshot_every`, snapshots replace applied slots, and promises report which slots
 //! an acceptor no longer has. `reads` selects reads through the log, or from the leader's store with a quorum round or
@@ -61,7 +61,9 @@ mod features;
 mod hosted;
 mod learning;
 mod message;
+mod mistakes;
 mod node;
+mod protocol;
 mod reads;
 mod reconfiguration;
 mod replication;

@@ -12,7 +12,8 @@
 //!   Clocks whose speeds differ by more than a tenth break the lease. A restarted acceptor does not know whether it had
 //!   granted a lease, so it waits as if it had.
 
-use crate::multi_paxos::{Bug, Config, Message, MultiPaxos, Reads, Role, Timer};
+use crate::multi_paxos::{Config, Message, MultiPaxos, Reads, Role, Timer};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::Term;
 use splitbrain_families::store::{Key, Reply};
@@ -27,13 +28,20 @@ impl Config {
 impl MultiPaxos {
     /// Handles a read at the leader.
     pub(super) fn on_read(&mut self, request: RequestId, key: Key, cx: &mut Context<Self>) {
-        let (commit, applied) = (self.commit, self.applied);
         let Role::Leader { begins, readings, .. } = &mut self.role else { return };
-        let index = commit.max(*begins);
-        let leased = cx.config().reads == Reads::Lease && applied >= index && readings.is_leased_at(cx.now());
-        if leased || cx.config().bugs.makes(Bug::ReadsLocally) {
-            return cx.reply(request, Outcome::Done(Reply::Value(self.machine.value(key))));
+
+        // Earlier leaders may have chosen all slots that this one has proposed again.
+        let index = self.commit_index.max(*begins);
+
+        // During a lease, no other leader can exist.
+        let is_leased =
+            cx.config().reads == Reads::Lease && self.last_applied >= index && readings.is_leased_at(cx.now());
+        planted!(cx, Bug::ReadsLocally => let is_leased = true);
+        if is_leased {
+            return cx.reply(request, Outcome::Done(Reply::Value(self.state_machine.value(key))));
         }
+
+        // A round that is under way began before this read, and proves nothing about it. The next one will follow.
         if readings.wait(request, key, index) {
             self.begin_round(cx);
         }
@@ -42,7 +50,9 @@ impl MultiPaxos {
     /// Starts a new round, which asks all nodes whether this node is still the leader.
     fn begin_round(&mut self, cx: &mut Context<Self>) {
         let now = if cx.config().reads == Reads::Lease { cx.now() } else { Nanos::ZERO };
-        let Role::Leader { readings, .. } = &mut self.role else { return };
+        let Role::Leader { readings, .. } = &mut self.role else { unreachable!("only a leader answers reads") };
+        assert!(!readings.is_under_way(), "one round at a time");
+
         let round = readings.begin_round(cx.id(), now);
         cx.broadcast(Message::Confirm { term: cx.stable().promised, round });
         self.end_round_if_confirmed(cx);
@@ -65,32 +75,24 @@ impl MultiPaxos {
 
     /// Confirms the sender's leadership, unless this node has promised a higher term. With leases, it also grants one.
     pub(super) fn on_confirm(&mut self, from: NodeId, term: Term, round: u64, cx: &mut Context<Self>) {
-        let promised = cx.stable().promised;
-        if term < promised {
-            return cx.send(from, Message::Preempted { term: promised });
+        if self.recognize_leader(from, term, cx) {
+            self.grant_lease(cx);
+            cx.send(from, Message::Confirmed { term, round });
         }
-        self.promise(from, term, cx);
-        self.follow(cx);
-        self.leader = Some(from);
-        self.await_leader(cx);
-        self.grant(cx);
-        cx.send(from, Message::Confirmed { term, round });
     }
 
     /// Grants a lease, if leases are on: the node ignores candidates for the shortest election timeout.
-    pub(super) fn grant(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn grant_lease(&mut self, cx: &mut Context<Self>) {
         if cx.config().reads == Reads::Lease {
-            self.granted = true;
+            self.has_granted_lease = true;
             cx.set_timer(Timer::Grant, cx.config().election_timeout.min);
         }
     }
 
     pub(super) fn on_confirmed(&mut self, from: NodeId, term: Term, round: u64, cx: &mut Context<Self>) {
-        if term != cx.stable().promised {
-            return;
-        }
+        // Each term counts its rounds from 1.
         let Role::Leader { readings, .. } = &mut self.role else { return };
-        if readings.answer(from, round) {
+        if term == cx.stable().promised && readings.answer(from, round) {
             self.end_round_if_confirmed(cx);
         }
     }
@@ -109,18 +111,9 @@ impl MultiPaxos {
 
     /// Answers all reads whose round is complete and whose read index is applied.
     pub(super) fn answer_reads(&mut self, cx: &mut Context<Self>) {
-        let applied = self.applied;
         let Role::Leader { readings, .. } = &mut self.role else { return };
-        for (request, key) in readings.take_ready(applied) {
-            cx.reply(request, Outcome::Done(Reply::Value(self.machine.value(key))));
-        }
-    }
-
-    /// Refuses all pending reads when this node stops leading. Clients ask the next leader.
-    pub(super) fn abandon_reads(&mut self, cx: &mut Context<Self>) {
-        let Role::Leader { readings, .. } = &mut self.role else { return };
-        for request in readings.abandon() {
-            cx.reply(request, Outcome::Refused("it does not lead any more"));
+        for (request, key) in readings.take_ready(self.last_applied) {
+            cx.reply(request, Outcome::Done(Reply::Value(self.state_machine.value(key))));
         }
     }
 }

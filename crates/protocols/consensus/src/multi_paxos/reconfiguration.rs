@@ -19,8 +19,9 @@
 //!   members, and removed nodes stay up to date and can help others. If a removed node still asks for a promise, an
 //!   acceptor that knows of the removal sends the chosen slots instead. Removed nodes therefore disturb no leader.
 
-use crate::multi_paxos::{Bug, Message, MultiPaxos, Role, Timer};
-use splitbrain_core::node::{Context, NodeId, Revision};
+use crate::multi_paxos::{Message, MultiPaxos, Role, Timer};
+use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
 use splitbrain_parts::quorum::Tally;
@@ -35,82 +36,84 @@ impl MultiPaxos {
     }
 
     /// Whether the node votes in at least one open slot.
-    pub(super) fn belongs(&self, node: NodeId) -> bool {
+    pub(super) fn is_member(&self, node: NodeId) -> bool {
         self.members.as_ref().is_none_or(|members| members.has(node))
     }
 
     /// Sends a message to all other nodes that vote in an open slot.
     pub(super) fn send_to_members(&self, message: &Message, cx: &mut Context<Self>) {
-        for peer in cx.peers() {
-            if self.belongs(peer) {
-                cx.send(peer, message.clone());
-            }
+        for peer in cx.peers().filter(|peer| self.is_member(*peer)) {
+            cx.send(peer, message.clone());
         }
     }
 
     /// Handles a chosen membership change.
     pub(super) fn reconfigure(&mut self, slot: Index, entry: Entry, cx: &mut Context<Self>) {
         let (Some(members), Command::Reconfigure(next, after)) = (&mut self.members, entry.command) else { return };
-        let later = || after > 1 && entry.term > Term(0);
-        let after = if cx.config().bugs.makes_if(Bug::ChangeAtOnce, later) { 1 } else { after };
-        // The first configuration, in term t0, takes effect at once.
+
+        // Leaders may already have filled the next α slots with the old members. The first configuration, in term t0,
+        // has no such slots.
         let from = if entry.term == Term(0) { slot } else { Index(slot.0 + u64::from(after)) };
+        planted!(cx, Bug::ChangeAtOnce => let from = from.min(slot.next()));
+
         members.add(from, next);
         if entry.term > Term(0) {
             cx.fact(LogFact::Reconfigured { from });
         }
-        self.ask_newcomers(cx);
+        self.prepare_new_members(cx);
     }
 
     /// Continues an election or the proposals of a leader after the commit index has advanced.
-    pub(super) fn proceed(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn advance_window(&mut self, cx: &mut Context<Self>) {
         if cx.config().window().is_none() {
             return;
         }
-        let known = self.commit.next();
+        let known = self.commit_index.next();
         if let Some(members) = &mut self.members {
             members.forget_before(known);
         }
 
         // The leader may have learned these slots from other nodes before its window let it propose them again.
-        if let Role::Leader { next, votes, phase1, .. } = &mut self.role
-            && (self.members.is_some() || (*next < known && cx.revision() > Revision::Second))
-        {
-            *next = known.max(*next);
-            *votes = votes.split_off(&known);
-            phase1.reported = phase1.reported.split_off(next);
+        if let Role::Leader { next, votes, phase1, .. } = &mut self.role {
+            let skips = self.members.is_some() || *next < known;
+            formerly!(cx, Revision::Second => let skips = self.members.is_some());
+            if skips {
+                *next = known.max(*next);
+                *votes = votes.split_off(&known);
+                phase1.reported = phase1.reported.split_off(next);
+            }
         }
 
         self.lead_if_promised(cx);
         if let Role::Leader { .. } = self.role {
-            if !self.belongs(cx.id()) {
-                return self.retire(cx);
+            if !self.is_member(cx.id()) {
+                return self.step_down_as_removed(cx);
             }
             self.fill(cx);
         }
     }
 
     /// Steps down because this node votes in no open slot. It first tells the remaining members its commit index.
-    fn retire(&mut self, cx: &mut Context<Self>) {
-        let message = Message::Accept { term: cx.stable().promised, slots: Vec::new(), commit: self.commit };
+    fn step_down_as_removed(&mut self, cx: &mut Context<Self>) {
+        let message = Message::Accept { term: cx.stable().promised, slots: Vec::new(), commit: self.commit_index };
         self.send_to_members(&message, cx);
-        self.follow(cx);
+        self.become_follower(cx);
     }
 
     /// Sends `Prepare` to the members of all slots that phase 1 does not cover yet.
-    pub(super) fn ask_newcomers(&self, cx: &mut Context<Self>) {
+    pub(super) fn prepare_new_members(&self, cx: &mut Context<Self>) {
         let (Some(members), Role::Leader { phase1, .. }) = (&self.members, &self.role) else { return };
         let promised = |node: NodeId| phase1.promises.has(node);
         let open = members.all().filter(|members| !members.is_quorum(promised));
         let asked = open.fold(NodeSet::default(), |asked, members| asked.union(members.voters));
         let me = cx.id();
         for node in asked.nodes().filter(|node| !promised(*node) && *node != me) {
-            cx.send(node, Message::Prepare { term: cx.stable().promised, first: self.commit.next() });
+            cx.send(node, Message::Prepare { term: cx.stable().promised, first: self.commit_index.next() });
         }
     }
 
     /// Fills the slots before the latest change takes effect with no-ops, after the commands that are already waiting.
-    pub(super) fn push_changes(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn fill_until_change(&mut self, cx: &mut Context<Self>) {
         let last = self.members.as_ref().and_then(|members| members.last()).map(|(from, _)| from);
         let (Some(from), Role::Leader { next, waiting, .. }) = (last, &mut self.role) else { return };
         let missing = from.0.saturating_sub(next.0 + waiting.len() as u64);
@@ -126,6 +129,7 @@ impl MultiPaxos {
         let (Some(membership), Role::Leader { .. }) = (&cx.config().membership, &self.role) else { return };
         let chosen = cx.choose(membership.sets.len() as u64) as usize;
         cx.set_timer(Timer::Administrator, membership.every);
+
         let wanted: NodeSet = membership.sets[chosen].iter().copied().collect();
         let Some((_, last)) = self.members.as_ref().and_then(|members| members.last()) else { return };
         let step = one_step(last.voters, wanted);
@@ -133,6 +137,7 @@ impl MultiPaxos {
         let (next, me) = (Configuration::of(next), cx.id());
         let Role::Leader { heard, waiting, .. } = &mut self.role else { return };
         let heard = std::mem::take(heard);
+
         // Only one change waits for a slot at a time. Otherwise they could pile up without end.
         let waits = waiting.iter().any(|command| matches!(command, Command::Reconfigure(..)));
         if !waits && next.is_quorum(|node| node == me || heard.has(node)) {
@@ -142,7 +147,7 @@ impl MultiPaxos {
     }
 
     /// Records that this node has heard from another one, for the next membership change.
-    pub(super) fn note_heard(&mut self, from: NodeId) {
+    pub(super) fn mark_active(&mut self, from: NodeId) {
         if let (Some(_), Role::Leader { heard, .. }) = (&self.members, &mut self.role) {
             heard.add(from);
         }
@@ -150,19 +155,14 @@ impl MultiPaxos {
 
     /// Asks other nodes for chosen slots when no leader is known. A candidate skips the nodes that also get its
     /// `Prepare`.
-    pub(super) fn ask_what_is_chosen(&self, candidate: bool, cx: &mut Context<Self>) {
-        if self.members.is_none() {
-            return;
-        }
-        for peer in cx.peers() {
-            if !(candidate && self.belongs(peer)) {
-                cx.send(peer, Message::CatchUp { first: self.commit.next() });
-            }
+    pub(super) fn request_catch_up(&self, candidate: bool, cx: &mut Context<Self>) {
+        for peer in cx.peers().filter(|peer| self.members.is_some() && !(candidate && self.is_member(*peer))) {
+            cx.send(peer, Message::CatchUp { first: self.commit_index.next() });
         }
     }
 
     /// Whether a candidate was removed in a slot that this node knows to be chosen and the candidate does not.
-    pub(super) fn is_past(&self, candidate: NodeId, first: Index) -> bool {
-        first <= self.commit && !self.belongs(candidate)
+    pub(super) fn is_removed(&self, candidate: NodeId, first: Index) -> bool {
+        first <= self.commit_index && !self.is_member(candidate)
     }
 }

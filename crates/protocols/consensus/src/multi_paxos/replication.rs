@@ -1,7 +1,8 @@
 //! Phase 2: a leader proposes commands and collects votes (PMMC, section 2.2, commanders).
 
-use crate::multi_paxos::{Bug, Change, Message, MultiPaxos, Role, Timer};
-use splitbrain_core::node::{Context, NodeId, Revision};
+use crate::multi_paxos::{Change, Message, MultiPaxos, Role, Timer};
+use splitbrain_core::marks::planted;
+use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 use splitbrain_parts::quorum::Tally;
 
@@ -14,70 +15,78 @@ impl MultiPaxos {
         while self.may_fill(cx) {
             let Role::Leader { next, phase1, waiting, .. } = &mut self.role else { break };
             let index = *next;
+
             let again = phase1.reported.remove(&index).map(|entry| entry.command);
             let is_gap = again.is_none() && !phase1.reported.is_empty();
             let Some(command) = again.or_else(|| if is_gap { Some(Command::Noop) } else { waiting.pop_front() }) else {
                 break;
             };
+
             *next = index.next();
-            if !(is_gap && cx.config().bugs.makes(Bug::GapsSkipped)) {
-                slots.push((index, command));
-            }
+            planted!(cx, Bug::GapsSkipped if is_gap => continue);
+            slots.push((index, command));
         }
-        let any = !slots.is_empty();
-        if any {
+
+        let has_filled = !slots.is_empty();
+        if has_filled {
             self.propose(slots, cx);
         }
-        any
+        has_filled
     }
 
     /// Whether the leader may fill the next slot. "Suppose a leader can get α commands ahead - that is, it can propose
-    /// commands i+1 through i+α after commands 1 through i are chosen." (Lamport 2001, section 3) If the members can
-    /// change, a majority of the slot's members must also have promised and reported what they have accepted there.
+    /// commands i+1 through i+α after commands 1 through i are chosen." (Lamport 2001, section 3)
     fn may_fill(&self, cx: &Context<Self>) -> bool {
-        let Role::Leader { next, phase1, waiting, .. } = &self.role else { return false };
-        let any = || !waiting.is_empty() || !phase1.reported.is_empty();
-        let ahead = |alpha: u32| next.0 <= self.commit.0 + u64::from(alpha);
-        if !cx.config().window().is_none_or(ahead) && !cx.config().bugs.makes_if(Bug::WindowIgnored, any) {
-            return false;
-        }
-        let promised = || *next > phase1.compacted && self.is_quorum(*next, &phase1.promises, cx.nodes());
-        self.members.is_none() || promised() || cx.config().bugs.makes_if(Bug::NewMembersNotAsked, any)
+        let Role::Leader { next, phase1, .. } = &self.role else { return false };
+
+        // Beyond the window, a command that is not chosen yet may have changed the members.
+        let is_in_window = cx.config().window().is_none_or(|alpha| next.0 <= self.commit_index.0 + u64::from(alpha));
+        planted!(cx, Bug::WindowIgnored => let is_in_window = is_in_window || self.has_commands());
+
+        // New members may have accepted something in the slot, so a majority of them must have promised and reported.
+        let is_prepared =
+            self.members.is_none() || *next > phase1.compacted && self.is_quorum(*next, &phase1.promises, cx.nodes());
+        planted!(cx, Bug::NewMembersNotAsked => let is_prepared = is_prepared || is_in_window && self.has_commands());
+
+        is_in_window && is_prepared
     }
 
     /// "A commander sends a p2a message to all acceptors." (PMMC, 2.2) The leader is the first to accept.
     pub(super) fn propose(&mut self, slots: Vec<(Index, Command)>, cx: &mut Context<Self>) {
         let term = cx.stable().promised;
-        let Role::Leader { votes, .. } = &mut self.role else { return };
+        let Role::Leader { votes, .. } = &mut self.role else { unreachable!("only a leader proposes") };
+
         for (index, command) in &slots {
+            assert!(!votes.contains_key(index), "{} would propose twice in {index} of {term}", cx.id());
             cx.write(Change::Accept { index: *index, entry: Entry { term, command: *command } });
             // All messages wait until this write is durable. So the leader can count itself now.
             votes.insert(*index, Tally::of(cx.id()));
         }
-        if cx.revision() > Revision::Third {
-            self.write_commit(cx);
-        }
+        self.write_commit(cx);
 
-        let commit = self.commit;
+        let commit = self.commit_index;
         let single = slots.len() > 1 && cx.sometimes(cx.config().sometimes.single_entry);
         for slots in slots.chunks(if single { 1 } else { cx.config().batch as usize }) {
             self.send_to_members(&Message::Accept { term, slots: slots.to_vec(), commit }, cx);
         }
+
+        // A single member is a majority.
         self.advance_commit(cx);
     }
 
     /// Sends each node a heartbeat with the slots that it has not acknowledged.
     pub(super) fn send_heartbeats(&mut self, cx: &mut Context<Self>) {
         let Role::Leader { votes, .. } = &self.role else { return };
-        for peer in cx.peers().filter(|peer| self.belongs(*peer)) {
+        for peer in cx.peers().filter(|peer| self.is_member(*peer)) {
             let open = votes.iter().filter(|(_, tally)| !tally.has(peer)).take(cx.config().batch as usize);
             let proposed = |index: Index| cx.stable().entry(index).map(|entry| (index, entry.command));
             let slots = open.filter_map(|(index, _)| proposed(*index)).collect();
-            cx.send(peer, Message::Accept { term: cx.stable().promised, slots, commit: self.commit });
+            cx.send(peer, Message::Accept { term: cx.stable().promised, slots, commit: self.commit_index });
         }
+
         self.repeat_round(cx);
-        self.ask_newcomers(cx);
-        self.push_changes(cx);
+        self.prepare_new_members(cx);
+        self.fill_until_change(cx);
         cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
     }
 
@@ -90,49 +99,58 @@ impl MultiPaxos {
         commit: Index,
         cx: &mut Context<Self>,
     ) {
-        let promised = cx.stable().promised;
-        if term < promised {
-            return cx.send(from, Message::Preempted { term: promised });
+        if !self.recognize_leader(from, term, cx) {
+            return;
         }
-        self.promise(from, term, cx);
-        self.follow(cx);
-        self.leader = Some(from);
-        self.await_leader(cx);
+
         let mut accepted = Vec::with_capacity(slots.len());
-        let compacted = cx.stable().compacted();
         for (index, command) in slots {
-            if index <= compacted {
-                // The slot is chosen and compacted, and the leader can only propose the chosen command.
+            if self.accept(index, Entry { term, command }, cx) {
                 accepted.push(index);
-                continue;
             }
-            let (entry, held) = (Entry { term, command }, cx.stable().entry(index));
-            match held {
-                // This node has learned that the slot was chosen in a higher term, without having promised that term.
-                // The chosen command stays.
-                Some(held) if held.term > term && !cx.config().bugs.makes(Bug::LearntSlotOverwritten) => {
-                    if held.command != command {
-                        continue;
-                    }
-                }
-                Some(held) if held == entry => {}
-                Some(_) | None => cx.write(Change::Accept { index, entry }),
-            }
-            accepted.push(index);
         }
         if !accepted.is_empty() {
             cx.send(from, Message::Accepted { term, slots: accepted });
         }
-        self.hear_of_commit(from, term, commit, cx);
+
+        self.on_leader_commit(from, term, commit, cx);
+    }
+
+    /// Writes a proposal to its slot. Returns whether the node now has its command there.
+    fn accept(&self, index: Index, entry: Entry, cx: &mut Context<Self>) -> bool {
+        assert_eq!(entry.term, cx.stable().promised, "an acceptor accepts only in the term that it has promised");
+
+        // A compacted slot is chosen, and the leader can only propose the chosen command.
+        if index <= cx.stable().compacted() {
+            return true;
+        }
+
+        // The node may have learned that the slot was chosen in a higher term, without having promised that term.
+        let held = cx.stable().entry(index);
+        let chosen = held.filter(|held| held.term > entry.term);
+        planted!(cx, Bug::LearntSlotOverwritten => let chosen = None::<Entry>);
+        if let Some(chosen) = chosen {
+            return chosen.command == entry.command;
+        }
+
+        if held != Some(entry) {
+            cx.write(Change::Accept { index, entry });
+        }
+        true
     }
 
     /// "The commander waits for p2b responses from a majority of acceptors" in its ballot (PMMC, 2.2).
     pub(super) fn on_accepted(&mut self, from: NodeId, term: Term, slots: &[Index], cx: &mut Context<Self>) {
         let Role::Leader { votes, .. } = &mut self.role else { return };
-        let open = || slots.iter().any(|index| votes.contains_key(index));
-        if term != cx.stable().promised && !cx.config().bugs.makes_if(Bug::StaleAcceptancesCounted, open) {
+
+        // In an earlier term, this node may have proposed other commands in the same slots.
+        let is_current = term == cx.stable().promised;
+        planted!(cx, Bug::StaleAcceptancesCounted => let is_current =
+            is_current || slots.iter().any(|index| votes.contains_key(index)));
+        if !is_current {
             return;
         }
+
         for index in slots {
             // The slot has no tally if it is already chosen.
             if let Some(tally) = votes.get_mut(index) {

@@ -93,11 +93,12 @@ impl Stable for Disk {
 
 impl Disk {
     fn put(&mut self, index: Index, entry: Entry) {
-        let place = (index.0 - self.compacted().0) as usize;
-        if self.slots.len() < place {
-            self.slots.resize(place, None);
+        assert!(index > self.compacted(), "{index} is compacted, and cannot change");
+        let position = (index.0 - self.compacted().0) as usize;
+        if self.slots.len() < position {
+            self.slots.resize(position, None);
         }
-        self.slots[place - 1] = Some(entry);
+        self.slots[position - 1] = Some(entry);
     }
 
     /// Returns the entry accepted in a slot, or `None` if the slot is empty or compacted.
@@ -123,8 +124,8 @@ impl Disk {
 
     /// Iterates over the accepted entries from slot `first`, with their slots.
     pub fn accepted_from(&self, first: Index) -> impl Iterator<Item = (Index, Entry)> {
-        let places = (first.0.max(self.compacted().0 + 1)..=self.last_index().0).map(Index);
-        places.filter_map(|index| Some((index, self.entry(index)?)))
+        let positions = (first.0.max(self.compacted().0 + 1)..=self.last_index().0).map(Index);
+        positions.filter_map(|index| Some((index, self.entry(index)?)))
     }
 }
 
@@ -191,17 +192,17 @@ pub struct MultiPaxos {
     /// The leader of the current term, if this node has heard from one.
     pub(super) leader: Option<NodeId>,
     /// The highest term in a `Preempted` that this node has received.
-    pub(super) heard: Term,
+    pub(super) preempted_by: Term,
     /// Whether a lease that this node has granted is still valid.
-    pub(super) granted: bool,
+    pub(super) has_granted_lease: bool,
     /// The commit index: all slots up to this one are known to be chosen.
-    pub(super) commit: Index,
+    pub(super) commit_index: Index,
     /// The last slot that the store has applied.
-    pub(super) applied: Index,
-    pub(super) machine: Machine,
+    pub(super) last_applied: Index,
+    pub(super) state_machine: Machine,
     /// Whether a host must execute the entries before a snapshot may replace them.
     pub(super) is_hosted: bool,
-    /// The members of the slots after `commit`. `None` if all nodes are permanent members.
+    /// The members of the slots after `commit_index`. `None` if all nodes are permanent members.
     pub(super) members: Option<Configurations>,
 }
 
@@ -233,7 +234,7 @@ impl fmt::Display for View {
 
 impl MultiPaxos {
     /// Returns the view of the node.
-    pub(super) fn look(&self, disk: &Disk) -> View {
+    pub(super) fn to_view(&self, disk: &Disk) -> View {
         let role = match self.role {
             Role::Follower => "follower",
             Role::Candidate { .. } => "candidate",
@@ -244,8 +245,8 @@ impl MultiPaxos {
             term: disk.promised,
             leader: self.leader,
             last_index: disk.last_index(),
-            commit: self.commit,
-            applied: self.applied,
+            commit: self.commit_index,
+            applied: self.last_applied,
             members: self.members.as_ref().map(|members| members.to_string()),
         }
     }

@@ -20,15 +20,15 @@ impl MultiPaxos {
             silent.collect::<Vec<_>>().join(", ")
         };
         match &self.role {
-            Role::Follower if !self.belongs(id) => {
-                format!("not a member in {term}, knows the log up to {} and does not vote after it", self.commit)
+            Role::Follower if !self.is_member(id) => {
+                format!("not a member in {term}, knows the log up to {} and does not vote after it", self.commit_index)
             }
             Role::Follower => match self.leader {
                 None => format!("follower in {term}, knows no leader"),
-                Some(leader) => format!("follower in {term} of {leader}, knows the log up to {}", self.commit),
+                Some(leader) => format!("follower in {term} of {leader}, knows the log up to {}", self.commit_index),
             },
             Role::Candidate { phase1 } => {
-                let silent = silent(self.commit.next(), &phase1.promises);
+                let silent = silent(self.commit_index.next(), &phase1.promises);
                 format!("candidate in {term}, waits for promises from {silent}")
             }
             Role::Leader { votes, phase1, next, waiting, .. } => match votes.first_key_value() {
@@ -39,7 +39,7 @@ impl MultiPaxos {
                     let silent = silent(*next, &phase1.promises);
                     format!("leader in {term}, cannot fill {next} yet, waits for promises from {silent}")
                 }
-                None => format!("leader in {term}, has nothing to propose, knows the log up to {}", self.commit),
+                None => format!("leader in {term}, has nothing to propose, knows the log up to {}", self.commit_index),
             },
         }
     }
@@ -47,7 +47,7 @@ impl MultiPaxos {
     /// Returns the promises of a candidate.
     pub(super) fn open_votes(&self, nodes: u32) -> Option<Votes> {
         let Role::Candidate { phase1 } = &self.role else { return None };
-        let members = self.members.as_ref().and_then(|members| members.at(self.commit.next()));
+        let members = self.members.as_ref().and_then(|members| members.at(self.commit_index.next()));
         let voters = || NodeId::all(nodes).filter(|node| members.is_none_or(|members| members.votes(*node)));
 
         let granted = voters().filter(|node| phase1.promises.has(*node)).count() as u32;

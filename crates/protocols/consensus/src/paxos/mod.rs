@@ -38,8 +38,8 @@
 //! distinguished proposer to prevent this.
 //!
 //! **Files, by role.** `proposer`, `acceptor` and `learner`. `state` contains the configuration and the disk, `roles`
-//! the roles and quorums, and `message` the messages. `node` dispatches events, `waits` explains why a node makes no
-//! progress, and `bugs` lists the planted bugs.
+//! the roles and quorums, and `message` the messages. `node` dispatches events. `protocol`, `features`,
+//! `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
 //!
 //! **What is left out.** There is no distinguished learner: every acceptor sends its votes to every learner. Acceptors
 //! keep the promise and the vote of a decree forever.
@@ -51,6 +51,7 @@ mod learner;
 mod message;
 mod node;
 mod proposer;
+mod protocol;
 mod roles;
 mod state;
 mod waits;

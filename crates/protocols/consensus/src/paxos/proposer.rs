@@ -1,6 +1,7 @@
 //! The proposer (section 2.2, phases 1 and 2; section 2.4 on progress).
 
-use crate::paxos::{Bug, Change, Message, Paxos, Phase, Proposal, Timer};
+use crate::paxos::{Change, Message, Paxos, Phase, Proposal, Timer};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Nanos, NodeId, Span};
 use splitbrain_families::consensus::{Ballot, ConsensusFact, Decree, Value, Vote};
 use splitbrain_parts::quorum::Tally;
@@ -19,6 +20,7 @@ impl Paxos {
             self.proposals.insert(decree, fresh);
             return self.begin_ballot(decree, cx);
         };
+
         // The proposer needs only one value. The other clients learn which value was chosen.
         proposal.own = proposal.own.or(value);
         if proposal.phase == Phase::Idle && proposal.own.is_some() {
@@ -33,22 +35,26 @@ impl Paxos {
     /// phase 1 with a higher proposal number than any it has already used." (2.5)
     pub(super) fn begin_ballot(&mut self, decree: Decree, cx: &mut Context<Self>) {
         let Some(proposal) = self.proposals.get_mut(&decree) else { return };
+
+        // A ballot that this node has used may already have a value. One below another node's would be rejected.
+        let used = cx.stable().begun(decree).round;
+        planted!(cx, Bug::BallotUsedAgain => let used = used.min(proposal.ballot.round));
         let promised = self.acceptors.get(&decree).map_or(0, |own| own.promised.round);
-        let begun = cx.stable().begun(decree).round;
-        let forgets = cx.config().bugs.makes_if(Bug::BallotUsedAgain, || begun > proposal.ballot.round);
-        let begun = if forgets { proposal.ballot.round } else { begun };
-        let round = 1 + begun.max(proposal.heard.round).max(promised);
-        let without = cx.config().bugs.makes_if(Bug::BallotWithoutNode, || cx.id() != NodeId::default());
-        let node = if without { NodeId::default() } else { cx.id() };
-        let ballot = Ballot { round, node };
+        let round = used.max(proposal.heard.round).max(promised) + 1;
+
+        // "Different proposers choose their numbers from disjoint sets of numbers" (2.5).
+        let ballot = Ballot { round, node: cx.id() };
+        planted!(cx, Bug::BallotWithoutNode => let ballot = Ballot { round, node: NodeId::default() });
+        assert!(ballot > proposal.ballot, "{} would go back from {} to {ballot}", cx.id(), proposal.ballot);
+
         cx.write(Change::Begin { decree, ballot });
         proposal.ballot = ballot;
         proposal.phase = Phase::Preparing { promises: Tally::default(), reported: None };
+
+        // A lost message is not repeated. The timer begins the next ballot instead.
         cx.set_timer(Timer::Retry(decree), cx.config().patience);
-        if proposal.own.is_some() && cx.config().bugs.makes(Bug::NoPreparePhase) {
-            return self.issue(decree, cx);
-        }
-        self.tell_acceptors(Message::Prepare { decree, ballot }, cx);
+        planted!(cx, Bug::NoPreparePhase if proposal.own.is_some() => return self.issue(decree, cx));
+        self.send_to_acceptors(Message::Prepare { decree, ballot }, cx);
     }
 
     /// Tosses this node's coin for `leader_by_first_head`. On tails, it is the turn of the next node.
@@ -72,7 +78,7 @@ impl Paxos {
         }
     }
 
-    /// Counts a promise for the current ballot. Promises for earlier ballots are ignored.
+    /// Counts a promise, and remembers the highest vote that any acceptor reports.
     pub(super) fn on_promise(
         &mut self,
         from: NodeId,
@@ -81,19 +87,28 @@ impl Paxos {
         accepted: Option<Vote>,
         cx: &mut Context<Self>,
     ) {
-        let stale = |proposal: &Proposal| proposal.ballot > ballot && cx.config().bugs.makes(Bug::StalePromiseCounted);
-        let counts = |proposal: &&mut Proposal| proposal.ballot == ballot || stale(proposal);
-        let Some(proposal) = self.proposals.get_mut(&decree).filter(counts) else { return };
+        // The value may be chosen by now, or the proposer may have had its quorum without this promise.
+        let Some(proposal) = self.proposals.get_mut(&decree) else { return };
         let Phase::Preparing { promises, reported } = &mut proposal.phase else { return };
+
+        // After a promise for an earlier ballot, the acceptor may have voted for a value that it has not reported.
+        let is_current = ballot == proposal.ballot;
+        planted!(cx, Bug::StalePromiseCounted => let is_current = ballot <= proposal.ballot);
+        if !is_current {
+            return;
+        }
         promises.add(from);
+
+        // If a value was chosen, all later votes are for it. So the highest vote has it (P2b).
         if let Some(vote) = accepted {
-            let takes_lower = || cx.config().bugs.makes(Bug::LowestVoteTaken);
-            if reported.is_none_or(|best| (vote.ballot > best.ballot) != takes_lower()) {
+            let is_highest = reported.is_none_or(|best| vote.ballot > best.ballot);
+            planted!(cx, Bug::LowestVoteTaken => let is_highest = reported.is_none() || !is_highest);
+            if is_highest {
                 *reported = Some(vote);
             }
         }
-        let (count, quorum) = (promises.count(), cx.config().phase1(cx.nodes()));
-        if cx.config().suffices(count, quorum, cx.nodes()) {
+
+        if cx.config().is_quorum(promises.count(), cx.config().phase1_quorum, cx.nodes()) {
             self.issue(decree, cx);
         }
     }
@@ -103,39 +118,36 @@ impl Paxos {
     /// the highest-numbered proposal among the responses, or is any value if the responses reported no proposals."
     /// (2.2, phase 2a)
     fn issue(&mut self, decree: Decree, cx: &mut Context<Self>) {
-        let Some(proposal) = self.proposals.get_mut(&decree) else { return };
-        let Phase::Preparing { reported, .. } = &proposal.phase else { return };
-        let value = match reported {
-            Some(vote) => match proposal.own {
-                Some(own) if own != vote.value && cx.config().bugs.makes(Bug::OwnValueKept) => Some(own),
-                Some(_) | None => Some(vote.value),
-            },
-            None => proposal.own,
-        };
+        let proposal = self.proposals.get_mut(&decree).expect("a ballot belongs to a proposal");
+        let Phase::Preparing { reported, .. } = proposal.phase else { unreachable!("a ballot has only one value") };
+
+        // The reported value may be chosen without anyone knowing. Only without one is the proposer free to choose.
+        let value = reported.map(|vote| vote.value).or(proposal.own);
+        planted!(cx, Bug::OwnValueKept => let value = proposal.own.or(value));
         let Some(value) = value else {
             // No value was chosen in a lower ballot, and no client has proposed one. The proposer tries again later.
             proposal.phase = Phase::Idle;
             return;
         };
+
         proposal.phase = Phase::Accepting;
         let ballot = proposal.ballot;
         cx.fact(ConsensusFact::Issued { decree, ballot, value });
-        self.tell_acceptors(Message::Accept { decree, ballot, value }, cx);
+        self.send_to_acceptors(Message::Accept { decree, ballot, value }, cx);
     }
 
     /// Backs off, because another proposer has a higher ballot. If both started again at once, the result could be that
     /// "two proposers each keep issuing a sequence of proposals with increasing numbers, none of which are ever chosen"
     /// (2.4).
     pub(super) fn on_nack(&mut self, decree: Decree, ballot: Ballot, promised: Ballot, cx: &mut Context<Self>) {
-        let Some(proposal) = self.proposals.get_mut(&decree).filter(|proposal| proposal.ballot == ballot) else {
+        // Several acceptors may reject the same ballot. The proposer reacts only to the first.
+        let Some(proposal) = self.proposals.get_mut(&decree) else { return };
+        if ballot != proposal.ballot || matches!(proposal.phase, Phase::BackingOff | Phase::Idle) {
             return;
-        };
-        match proposal.phase {
-            Phase::Preparing { .. } | Phase::Accepting => {}
-            // The proposer has already reacted to an earlier rejection.
-            Phase::BackingOff | Phase::Idle => return,
         }
         proposal.heard = proposal.heard.max(promised);
+
+        // As the random waits grow, one proposer soon has enough time alone for both phases.
         let Some(first) = cx.config().backoff else { return self.begin_ballot(decree, cx) };
         let longest = first * (1 << proposal.preempted.min(DOUBLINGS));
         proposal.preempted += 1;

@@ -1,8 +1,9 @@
 //! The roles of the nodes, and the sizes of quorums.
 
-use crate::paxos::{Bug, Config};
+use crate::paxos::Config;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::NodeId;
 use splitbrain_parts::quorum::majority;
 
@@ -59,7 +60,9 @@ impl Roles {
     pub fn is_acceptor(&self, node: NodeId) -> bool {
         match self {
             Roles::Collocated => true,
-            Roles::Apart(apart) => (apart.proposers..apart.proposers + apart.acceptors).contains(&place(node)),
+            Roles::Apart(apart) => {
+                (apart.proposers..apart.proposers + apart.acceptors).contains(&(node.index() as u32))
+            }
         }
     }
 
@@ -82,10 +85,6 @@ impl Roles {
     }
 }
 
-fn place(node: NodeId) -> u32 {
-    node.index() as u32
-}
-
 impl Config {
     /// Returns the number of promises needed in phase 1.
     pub fn phase1(&self, nodes: u32) -> u32 {
@@ -97,16 +96,17 @@ impl Config {
         self.phase2_quorum.unwrap_or(majority(self.roles.acceptor_count(nodes)))
     }
 
-    /// Whether `count` acceptors are enough for a quorum of size `quorum`.
-    pub(super) fn suffices(&self, count: u32, quorum: u32, nodes: u32) -> bool {
-        let enough = count >= quorum;
-        let of_a_third = || count >= self.roles.acceptor_count(nodes).div_ceil(3);
-        if self.bugs.makes_if(Bug::ThirdIsQuorum, || of_a_third() != enough) {
-            return !enough;
-        }
+    /// Whether `count` acceptors are a quorum of this size, which is a majority by default.
+    pub(super) fn is_quorum(&self, count: u32, size: Option<u32>, nodes: u32) -> bool {
         let acceptors = self.roles.acceptor_count(nodes);
-        let of_half = || quorum == majority(acceptors) && count >= (quorum - 1).max(1);
-        enough || self.bugs.makes_if(Bug::QuorumRoundedDown, of_half)
+        let size = size.unwrap_or(majority(acceptors));
+        assert!(count <= acceptors, "{count} of {acceptors} acceptors have answered");
+
+        let is_quorum = count >= size;
+        planted!(self.bugs, Bug::QuorumRoundedDown => let is_quorum =
+            is_quorum || size == majority(acceptors) && count >= (size - 1).max(1));
+        planted!(self.bugs, Bug::ThirdIsQuorum => let is_quorum = count >= acceptors.div_ceil(3));
+        is_quorum
     }
 
     /// Checks the roles and quorums for a cluster of `nodes` nodes.

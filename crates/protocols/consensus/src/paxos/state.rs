@@ -213,8 +213,8 @@ pub struct Paxos {
     /// Proposer: the open proposals.
     pub(super) proposals: SortedMap<Decree, Proposal>,
     /// The client requests that wait for the value of a decree.
-    pub(super) asked: SortedMap<Decree, SortedSet<RequestId>>,
-    /// Acceptor: its promises and votes. They differ from the ones on disk only with a planted bug.
+    pub(super) requests: SortedMap<Decree, SortedSet<RequestId>>,
+    /// Acceptor: its promises and votes, as on disk.
     pub(super) acceptors: SortedMap<Decree, Promises>,
     /// Learner: the last vote of each acceptor, for decrees whose value is not known yet.
     pub(super) votes: SortedMap<Decree, SortedMap<NodeId, Vote>>,
@@ -264,12 +264,12 @@ impl Paxos {
     }
 
     /// Returns the view of the node.
-    pub(super) fn look(&self, disk: &Disk) -> View {
+    pub(super) fn to_view(&self, disk: &Disk) -> View {
         let proposal = |(decree, proposal): (&Decree, &Proposal)| (*decree, proposal.ballot, proposal.phase.word());
         View {
             proposals: self.proposals.iter().map(proposal).collect(),
             learnt: disk.learnt.len(),
-            asked: self.asked.values().map(SortedSet::len).sum(),
+            asked: self.requests.values().map(SortedSet::len).sum(),
         }
     }
 }
