@@ -1,6 +1,17 @@
 //! Former names, for code that was written against an earlier release.
 
+use crate::parts::participant::{Participant, Ready};
 use crate::{replicated_commit, three_phase_commit, two_phase_commit};
+use splitbrain_core::node::RequestId;
+use splitbrain_families::atomic_commit::Txn;
+
+impl Participant {
+    #[deprecated = "use `release_locks`"]
+    #[doc(hidden)]
+    pub fn let_go(&mut self, txn: Txn) -> (Option<RequestId>, Vec<Ready>) {
+        self.release_locks(txn)
+    }
+}
 
 impl replicated_commit::Config {
     #[deprecated = "use `Bugs::makes`"]

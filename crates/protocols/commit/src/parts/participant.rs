@@ -99,7 +99,7 @@ impl Participant {
 
     /// Releases the locks of a transaction, or ends its wait. Returns the request of the transaction if it was waiting,
     /// and the parts that get their locks as a result.
-    pub fn let_go(&mut self, txn: Txn) -> (Option<RequestId>, Vec<Ready>) {
+    pub fn release_locks(&mut self, txn: Txn) -> (Option<RequestId>, Vec<Ready>) {
         let waited = self.waiting.remove(&txn).map(|(request, _)| request);
         let granted = self.locks.release(txn);
         let ready = |txn: Txn| {
@@ -153,10 +153,10 @@ mod tests {
         assert_eq!(participant.waiting().collect::<Vec<_>>(), [old.txn]);
         let finish = |txn, decision| ResourceChange::Finish { site: Site(0), txn, decision };
         resource.apply(finish(young.txn, Decision::Commit));
-        assert_eq!(participant.let_go(young.txn), (None, vec![old.clone()]));
+        assert_eq!(participant.release_locks(young.txn), (None, vec![old.clone()]));
         assert_eq!(participant.asked(young, &resource), ToDo::Nothing);
         resource.apply(finish(old.txn, Decision::Abort));
-        assert_eq!(participant.let_go(old.txn), (None, vec![]));
+        assert_eq!(participant.release_locks(old.txn), (None, vec![]));
         assert_eq!(participant.asked(old, &resource), ToDo::VoteNoAgain);
     }
 
@@ -166,7 +166,7 @@ mod tests {
         let (young, old) = (part(5, "append k1 1"), part(3, "append k1 2"));
         participant.restore(young.txn, &young.work);
         assert_eq!(participant.asked(old.clone(), &resource), ToDo::Nothing);
-        assert_eq!(participant.let_go(old.txn), (Some(old.request), vec![]));
-        assert_eq!(participant.let_go(young.txn), (None, vec![]));
+        assert_eq!(participant.release_locks(old.txn), (Some(old.request), vec![]));
+        assert_eq!(participant.release_locks(young.txn), (None, vec![]));
     }
 }

@@ -71,14 +71,14 @@ impl ReplicatedCommit {
     /// Carries out a decision at this site.
     pub(super) fn finish(&mut self, txn: Txn, decision: Decision, cx: &mut Context<Self>) {
         cx.write(Change::Finish(ResourceChange::Finish { site: own_site(cx), txn, decision }));
-        self.let_go(txn, cx);
+        self.release_locks(txn, cx);
     }
 
     /// Releases the locks of a transaction that has ended at this site.
-    pub(super) fn let_go(&mut self, txn: Txn, cx: &mut Context<Self>) {
+    pub(super) fn release_locks(&mut self, txn: Txn, cx: &mut Context<Self>) {
         cx.cancel_timer(Timer::Doubt(txn));
         self.inquiries.remove(&txn);
-        let (_, granted) = self.participant.let_go(txn);
+        let (_, granted) = self.participant.release_locks(txn);
         // Transactions that now have their locks prepare and vote.
         granted.into_iter().for_each(|ready| self.prepare(ready, cx));
     }

@@ -66,7 +66,7 @@ impl ReplicatedCommit {
     /// otherwise if the same request arrives again.
     fn vote_no(&mut self, txn: Txn, sites: Vec<Site>, why: Why, cx: &mut Context<Self>) {
         cx.write(Change::Finish(ResourceChange::Refuse { site: own_site(cx), txn, why: why.words() }));
-        self.let_go(txn, cx);
+        self.release_locks(txn, cx);
         self.send_vote(txn, sites, Vote::Aborted { why }, cx);
     }
 

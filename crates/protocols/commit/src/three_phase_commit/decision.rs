@@ -59,17 +59,17 @@ impl ThreePhaseCommit {
     /// Carries out a decision at this site.
     pub(super) fn finish(&mut self, txn: Txn, decision: Decision, cx: &mut Context<Self>) {
         cx.write(Change::Resource(ResourceChange::Finish { site: own_site(cx), txn, decision }));
-        self.let_go(txn, cx);
+        self.release_locks(txn, cx);
     }
 
     /// Releases the locks of a transaction that has ended at this site. If the transaction was still waiting for locks,
     /// returns the request that it belongs to.
-    pub(super) fn let_go(&mut self, txn: Txn, cx: &mut Context<Self>) -> Option<RequestId> {
+    pub(super) fn release_locks(&mut self, txn: Txn, cx: &mut Context<Self>) -> Option<RequestId> {
         [Timer::Doubt(txn), Timer::Answers(txn), Timer::Resend(txn)]
             .into_iter()
             .for_each(|timer| cx.cancel_timer(timer));
         self.watched.remove(&txn);
-        let (waited, granted) = self.participant.let_go(txn);
+        let (waited, granted) = self.participant.release_locks(txn);
         // Transactions that now have their locks prepare and vote.
         granted.into_iter().for_each(|ready| self.prepare(ready, cx));
         waited

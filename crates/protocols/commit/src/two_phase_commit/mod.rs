@@ -44,8 +44,8 @@
 //! a site locks the keys of its prepared transactions again.
 //!
 //! **Files, by phase.** `voting`, `decision`, `termination` and `client`. `state` contains the configuration and the
-//! disk, and `message` the messages. `node` dispatches events and handles restarts, `waits` explains why a node makes
-//! no progress, and `bugs` lists the planted bugs.
+//! disk, and `message` the messages. `node` dispatches events and handles restarts. `protocol`, `waits` and `bugs`
+//! describe the protocol to splitbrain, and a reader can skip them.
 //!
 //! **What is left out.** Sites keep all outcomes, so their logs grow. Read-only sites do not release their locks early.
 //! That would require taking all locks before phase 1 (Mohan et al. 1986), but here sites take them during phase 1. A
@@ -55,7 +55,9 @@ mod bugs;
 mod client;
 mod decision;
 mod message;
+mod mistakes;
 mod node;
+mod protocol;
 mod state;
 mod termination;
 mod voting;

@@ -5,16 +5,13 @@ use crate::parts::participant::{Participant, Ready, Vote};
 use crate::parts::resource::Work;
 use crate::parts::transaction_requests::TransactionRequests;
 use crate::two_phase_commit::state::{node_of, site_of, sites};
-use crate::two_phase_commit::{Bug, Change, Config, Disk, Message, Timer, TwoPhaseCommit, View, bugs};
+use crate::two_phase_commit::{Change, Config, Disk, Message, Timer, TwoPhaseCommit, View};
 use serde_json::json;
-use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
-    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
-};
+use splitbrain_core::marks::planted;
+use splitbrain_core::node::{Context, Fact, Node, NodeId, NotDurable, Record, RequestId, Requires, SortedMap};
 use splitbrain_core::spec::picture::Votes;
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Txn};
-use splitbrain_parts::features::overtaken_requests;
-use splitbrain_parts::settings::check_times;
+
 impl Node for TwoPhaseCommit {
     type Family = AtomicCommit;
     type Config = Config;
@@ -26,13 +23,15 @@ impl Node for TwoPhaseCommit {
     fn start(cx: &mut Context<Self>) -> Self {
         let part = site_of(cx.id()).map_or(Part::Coordinator, Part::Site);
         cx.fact(CommitFact::Configured { part, sites: sites(cx.nodes()) });
+
         let mut node = TwoPhaseCommit {
             begun: 0,
-            intake: TransactionRequests::default(),
+            requests: TransactionRequests::default(),
             voting: SortedMap::new(),
             unacknowledged: SortedMap::new(),
             participant: Participant::default(),
         };
+
         match part {
             Part::Coordinator | Part::CoordinatorGroup => node.recover_coordinator(cx),
             Part::Site(_) => node.recover_site(cx),
@@ -41,11 +40,12 @@ impl Node for TwoPhaseCommit {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        planted!(cx, Bug::VotesOfEarlierAttempts => let message = self.for_latest_attempt(message.clone()));
         match message {
             Message::Prepare { txn, request, age, sites, steps } => {
                 self.on_prepare(Ready { txn, request, work: Work { age, sites, steps } }, cx);
             }
-            Message::Vote { txn, request, vote } => self.on_vote(from, txn, request, vote, cx),
+            Message::Vote { txn, vote, .. } => self.on_vote(from, txn, vote, cx),
             Message::Decision { txn, decision } => self.on_decision(txn, decision, cx),
             Message::Ack { txn } => self.on_ack(from, txn, cx),
             Message::Inquire { txn } => self.on_inquiry(from, txn, cx),
@@ -54,9 +54,9 @@ impl Node for TwoPhaseCommit {
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
         match timer {
-            Timer::Votes(txn) => self.on_votes_missing(txn, cx),
+            Timer::Votes(txn) => self.on_vote_timeout(txn, cx),
             Timer::Acks(txn) => self.send_commit(txn, cx),
-            Timer::Doubt(txn) => self.on_doubt(txn, cx),
+            Timer::Doubt(txn) => self.ask_for_decision(txn, cx),
         }
     }
 
@@ -65,7 +65,7 @@ impl Node for TwoPhaseCommit {
     }
 
     fn view(&self, disk: &Disk) -> View {
-        self.look(disk)
+        self.to_view(disk)
     }
 
     fn answer_in(message: &Message) -> Option<bool> {
@@ -139,6 +139,8 @@ impl TwoPhaseCommit {
     /// Sends the recorded commits to the sites again. All undecided transactions are now presumed aborted.
     fn recover_coordinator(&mut self, cx: &mut Context<Self>) {
         cx.write(Change::Epoch { epoch: cx.stable().epoch + 1 });
+
+        // Acknowledgements are not on disk, so all sites get the commit again.
         let commits = cx.stable().commits.iter();
         self.unacknowledged = commits.map(|(txn, commit)| (*txn, commit.sites.iter().copied().collect())).collect();
         let decided: Vec<Txn> = self.unacknowledged.keys().copied().collect();
@@ -150,122 +152,10 @@ impl TwoPhaseCommit {
         let in_doubt: Vec<(Txn, Work)> =
             cx.stable().resource.in_doubt().map(|(txn, work)| (txn, work.clone())).collect();
         for (txn, work) in in_doubt {
-            if !cx.config().bugs.makes(Bug::LocksNotRestored) {
-                self.participant.restore(txn, &work);
-            }
-            self.on_doubt(txn, cx);
+            // Without the locks, another transaction could read the values that this one may still replace.
+            self.participant.restore(txn, &work);
+            planted!(cx, Bug::LocksNotRestored => self.participant.release_locks(txn));
+            self.ask_for_decision(txn, cx);
         }
     }
-}
-
-impl Protocol for TwoPhaseCommit {
-    const ABOUT: &'static str = "two-phase commit: presumed abort, cooperative termination, two-phase locking";
-    const SOURCE: &'static str =
-        "Gray 1978; Mohan, Lindsay & Obermarck 1986, section 3; Bernstein, Hadzilacos & Goodman 1987, section 7.4";
-    const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const NODE_OPTIONS: Option<&'static [&'static str]> =
-        Some(&["bugs", "cooperative", "decision_timeout", "resend", "vote_timeout"]);
-    const SIZES: &'static [u32] = &[4, 3, 6, 2];
-    /// There is no third phase, and nothing is replicated.
-    const INAPPLICABLE_CHECKS: &'static [&'static str] =
-        &["no-commit-while-uncertain", "vote-durable", "ballot-fence", "votes-safe", "decision-chosen", "group-logs"];
-    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[("coordinator-only", &["InDoubt"])];
-    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] =
-        &[StateConstraint { name: "two-epochs", text: "epochs up to 2", within: |_, disk| disk.epoch() <= 2 }];
-
-    fn features() -> Vec<Feature> {
-        vec![
-            overtaken_requests(),
-            copied_requests(),
-            Feature::config("coordinator-only", json!({ "cooperative": false })),
-        ]
-    }
-
-    fn bugs(config: &Config) -> Vec<BugCount> {
-        config.bugs.counts()
-    }
-
-    /// The coordinator leads the sites.
-    fn harness(_: &Config, nodes: u32) -> Harness {
-        crate::parts::harness::with_coordinator(nodes)
-    }
-
-    fn named_nodes(_: &Config, nodes: u32) -> Vec<NodeRole> {
-        crate::parts::harness::roles_of_sites(1, nodes)
-    }
-
-    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        let times = [
-            ("vote_timeout", config.vote_timeout),
-            ("decision_timeout", config.decision_timeout),
-            ("resend", config.resend),
-        ];
-        check_times(&times)?;
-        if nodes < 2 {
-            let why = "a coordinator without sites has nothing to decide: expected at least 2 nodes";
-            return Err(("nodes", why.to_owned()));
-        }
-        Ok(())
-    }
-
-    /// The coordinator and all sites. A transaction needs every site that it touches.
-    fn needs(_: &Config, nodes: u32) -> Vec<Need> {
-        vec![Need::all("nodes (the coordinator and the sites):", NodeId::all(nodes))]
-    }
-
-    /// Sites must prepare and vote before the coordinator aborts.
-    fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
-        vec![Deadline::of("vote_timeout", config.vote_timeout, 2, 2)]
-    }
-
-    fn config_schema() -> Option<serde_json::Value> {
-        Some(schema_of::<Config>())
-    }
-
-    fn base_timeout(config: &Config) -> Nanos {
-        config.decision_timeout
-    }
-
-    /// A site in doubt learns the decision with one inquiry. Then the oldest transaction gets its locks and commits
-    /// within four messages and two syncs. A transaction that dies is retried, so a few rounds serve all clients.
-    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let round = delays.message_max * 6 + delays.sync_max * 6;
-        let attempt = config.vote_timeout + delays.retry_max + round;
-        config.decision_timeout + config.resend + round + attempt * u64::from(nodes + 20)
-    }
-
-    /// A site in doubt learns the decision with one inquiry.
-    fn recovery_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
-        let round = delays.message_max * 6 + delays.sync_max * 6;
-        config.decision_timeout + config.resend + round + config.vote_timeout
-    }
-
-    /// The oldest transaction gets its locks and commits in one round. Each client may have to wait for all others.
-    fn steady_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
-        let round = delays.message_max * 6 + delays.sync_max * 6;
-        Some((round + delays.refusal_max) * u64::from(delays.clients + 4))
-    }
-
-    /// On average, a client waits for the clients that need the same keys.
-    fn average_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
-        let round = delays.message_max * 6 + delays.sync_max * 6;
-        Some((round + delays.refusal_max) * delays.clients_ahead())
-    }
-
-    splitbrain_core::former_names!(Protocol);
-}
-
-/// Each request arrives again after a restart, while its client still thinks. Swaps and transfers can fail the
-/// first time and succeed the second.
-fn copied_requests() -> Feature {
-    let again = json!({ "replay": { "chance": 1, "after": ["100ms", "1s"] } });
-    let think = ["0s", "2s"];
-    let mix = json!({ "swap": 20, "transfer": 20 });
-    let scenario = json!({
-        "network": { "overrides": [{ "between": ["clients", "all"], "network": again }] },
-        "disk": { "sync": ["10ms", "25ms"] },
-        "workload": { "clients": 12, "operations": 5000, "keys": 2, "think": think, "deadline": "60s", "mix": mix },
-        "run": { "for": "120s" },
-    });
-    Feature::of("copied-requests", scenario).reserved_for(&["rolling-restart"])
 }

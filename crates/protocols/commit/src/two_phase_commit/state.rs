@@ -178,7 +178,7 @@ pub struct TwoPhaseCommit {
     /// Coordinator: the number of transactions started in this epoch.
     pub(super) begun: u32,
     /// Coordinator: the transaction of each client request.
-    pub(super) intake: TransactionRequests,
+    pub(super) requests: TransactionRequests,
     /// Coordinator: the transactions in phase 1.
     pub(super) voting: SortedMap<Txn, Voting>,
     /// Coordinator: the transactions in phase 2, with the sites that have not acknowledged the commit.
@@ -217,7 +217,7 @@ impl fmt::Display for View {
 
 impl TwoPhaseCommit {
     /// Returns the view of the node.
-    pub(super) fn look(&self, disk: &Disk) -> View {
+    pub(super) fn to_view(&self, disk: &Disk) -> View {
         View {
             voting: self.voting.keys().copied().collect(),
             unacknowledged: self.unacknowledged.keys().copied().collect(),

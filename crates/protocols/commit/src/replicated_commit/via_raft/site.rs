@@ -153,14 +153,14 @@ impl Member {
         if self.replica(site).state.resource.prepared(txn).is_some() {
             cx.set_timer(Timer::SiteDoubt(site, txn), cx.config().decision_timeout);
         } else {
-            self.let_go(site, txn, cx);
+            self.release_locks(site, txn, cx);
         }
     }
 
     /// Releases the locks of a transaction. Transactions that now have their locks are prepared.
-    fn let_go(&mut self, site: Site, txn: Txn, cx: &mut Context<ReplicatedCommit>) {
+    fn release_locks(&mut self, site: Site, txn: Txn, cx: &mut Context<ReplicatedCommit>) {
         cx.cancel_timer(Timer::SiteDoubt(site, txn));
-        let (_, granted) = self.replica(site).participant.let_go(txn);
+        let (_, granted) = self.replica(site).participant.release_locks(txn);
         for ready in granted {
             self.propose_part(site, ready, cx);
         }
@@ -214,7 +214,7 @@ impl Member {
 
         // The transaction has no locks, so this is safe before the entry is committed. The second release, when the
         // entry is applied, has no effect.
-        self.let_go(site, txn, cx);
+        self.release_locks(site, txn, cx);
     }
 
     /// Handles a decision at the site's leader. After an abort, the site will not prepare this transaction any more,
@@ -234,7 +234,7 @@ impl Member {
 
         // If a late request still prepares the transaction, the site asks for the decision.
         if replica.is_congested(cx.revision()) && resource.prepared(txn).is_none() && !replica.voting.contains(&txn) {
-            return self.let_go(site, txn, cx);
+            return self.release_locks(site, txn, cx);
         }
 
         let due = resource.finished(txn).is_none() && (abort || resource.prepared(txn).is_some());
