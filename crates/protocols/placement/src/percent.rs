@@ -9,7 +9,3 @@ pub(crate) fn required<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u32
     let number = text.strip_suffix('%').unwrap_or(&text).trim().parse();
     number.map_err(|_| Error::custom(format!("found {written}, expected a whole percentage such as 20 or \"20%\"")))
 }
-
-pub(crate) fn optional<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u32>, D::Error> {
-    Option::<Value>::deserialize(deserializer)?.map(required).transpose().map_err(Error::custom)
-}

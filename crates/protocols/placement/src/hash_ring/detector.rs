@@ -8,29 +8,31 @@
 use crate::families::placement::{PlacementFact, Status};
 use crate::hash_ring::{Beat, Change, HashRing, Timer};
 use splitbrain_core::node::{Context, NodeId, SortedMap};
+
 impl HashRing {
     /// Starts a new generation of heartbeats and the timers for all members. Without generations, the counter of a
     /// restarted node would be lower than before.
-    pub(super) fn start_watching(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn start_detector(&mut self, cx: &mut Context<Self>) {
         if cx.config().evict_after.is_none() {
             return;
         }
+
         let generation = cx.stable().generation + 1;
         cx.write(Change::Boot { generation });
         self.beats.insert(cx.id(), Beat { generation, count: 0 });
         let members: Vec<NodeId> = self.members(cx).collect();
-        members.into_iter().for_each(|member| self.watch(member, cx));
+        members.into_iter().for_each(|member| self.reset_eviction_timer(member, cx));
     }
 
     /// Increments this node's own counter.
-    pub(super) fn beat(&mut self, cx: &Context<Self>) {
+    pub(super) fn increment_heartbeat(&mut self, cx: &Context<Self>) {
         if let Some(beat) = self.beats.get_mut(&cx.id()) {
             beat.count += 1;
         }
     }
 
     /// Takes over higher counters, and restarts the timers of their members.
-    pub(super) fn hear_beats(&mut self, beats: &SortedMap<NodeId, Beat>, cx: &mut Context<Self>) {
+    pub(super) fn merge_heartbeats(&mut self, beats: &SortedMap<NodeId, Beat>, cx: &mut Context<Self>) {
         for (node, beat) in beats {
             // The counter of a crashed node goes on circulating, and must not keep it alive.
             if self.beats.get(node).is_some_and(|known| known >= beat) {
@@ -39,31 +41,32 @@ impl HashRing {
 
             cx.fact(PlacementFact::Heard { about: *node });
             self.beats.insert(*node, *beat);
-            if self.has(*node, cx) {
-                self.watch(*node, cx);
+            if self.is_member(*node, cx) {
+                self.reset_eviction_timer(*node, cx);
             }
         }
     }
 
     /// Starts or restarts the timer after which the member is evicted.
-    pub(super) fn watch(&self, member: NodeId, cx: &mut Context<Self>) {
+    pub(super) fn reset_eviction_timer(&self, member: NodeId, cx: &mut Context<Self>) {
         if let Some(patience) = cx.config().evict_after.filter(|_| member != cx.id()) {
             cx.set_timer(Timer::Silence(member), patience);
         }
     }
 
     /// Cancels the timer of a node that is no longer a member.
-    pub(super) fn unwatch(&self, node: NodeId, cx: &mut Context<Self>) {
+    pub(super) fn cancel_eviction_timer(&self, node: NodeId, cx: &mut Context<Self>) {
         if cx.config().evict_after.is_some() {
             cx.cancel_timer(Timer::Silence(node));
         }
     }
 
     /// Evicts a member whose counter has not grown for too long.
-    pub(super) fn on_silence(&mut self, member: NodeId, cx: &mut Context<Self>) {
-        if self.has(member, cx) {
+    pub(super) fn on_eviction_timer(&mut self, member: NodeId, cx: &mut Context<Self>) {
+        assert_ne!(member, cx.id(), "a node does not watch itself");
+        if self.is_member(member, cx) {
             cx.fact(PlacementFact::Suspected { about: member });
-            self.order(member, Status::Evicted, cx);
+            self.issue_change(member, Status::Evicted, cx);
         }
     }
 }

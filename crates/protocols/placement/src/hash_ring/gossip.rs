@@ -8,6 +8,9 @@ use crate::families::placement::{PlacementFact, View};
 use crate::hash_ring::turns::Turns;
 use crate::hash_ring::{Beat, HashRing, Message, Timer};
 use splitbrain_core::node::{Context, Nanos, NodeId, SortedMap, Span};
+
+type Heartbeats = SortedMap<NodeId, Beat>;
+
 impl HashRing {
     /// Starts the timer with a random delay, so that nodes that start together do not gossip at the same time.
     pub(super) fn start_gossiping(&self, cx: &mut Context<Self>) {
@@ -18,11 +21,13 @@ impl HashRing {
     pub(super) fn on_gossip_timer(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Gossip, cx.config().gossip);
         cx.fact(PlacementFact::Gossiped { changed: self.view.0.len() as u32 });
-        self.beat(cx);
+        self.increment_heartbeat(cx);
 
         if cx.nodes() == 1 {
             return;
         }
+
+        // Drawing without replacement reaches each peer within a round. Independent draws could miss one for long.
         if self.turns.len() == 0 {
             self.turns = Turns::all(cx.nodes() - 1);
         }
@@ -33,23 +38,18 @@ impl HashRing {
     }
 
     /// Merges the view of a peer, and answers if this node knows more.
-    pub(super) fn on_push(
-        &mut self,
-        from: NodeId,
-        view: &View,
-        beats: &SortedMap<NodeId, Beat>,
-        cx: &mut Context<Self>,
-    ) {
-        self.hear(view, cx);
-        self.hear_beats(beats, cx);
+    pub(super) fn on_push(&mut self, from: NodeId, view: &View, beats: &Heartbeats, cx: &mut Context<Self>) {
+        self.merge(view, beats, cx);
+
+        // After the merge, this node knows all that the peer knows. So any difference is news for the peer.
         if self.view != *view || self.beats != *beats {
             cx.send(from, Message::Pull { view: self.view.clone(), beats: self.beats.clone() });
         }
     }
 
-    /// Merges the answer to a push.
-    pub(super) fn on_pull(&mut self, view: &View, beats: &SortedMap<NodeId, Beat>, cx: &mut Context<Self>) {
-        self.hear(view, cx);
-        self.hear_beats(beats, cx);
+    /// Merges what a peer knows.
+    pub(super) fn merge(&mut self, view: &View, beats: &Heartbeats, cx: &mut Context<Self>) {
+        self.merge_view(view, cx);
+        self.merge_heartbeats(beats, cx);
     }
 }

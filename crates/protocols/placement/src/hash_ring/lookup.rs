@@ -2,118 +2,87 @@
 //!
 //! The placement is computed for the first lookup. After that, each membership change updates it.
 
-use crate::families::placement::{Answer, Rules, Said, Scheme};
-use crate::hash_ring::{Bug, Config, HashRing, mistakes, surveys};
-use crate::parts::placement::{Member, Placed, Salt};
+use crate::families::placement::{Answer, Said};
+use crate::hash_ring::mistakes;
+use crate::hash_ring::{HashRing, surveys};
+use crate::parts::placement::{Placed, Salt};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId, Outcome, RequestId};
 use splitbrain_families::store::Key;
 
 impl HashRing {
     /// Answers with the nodes that store a key.
     pub(super) fn on_lookup(&mut self, request: RequestId, key: Key, cx: &mut Context<Self>) {
-        let replicas = replicas(self.placed(cx), key, cx.config().replicas, cx.config());
+        let replicas = self.preference_list(key.0.into(), cx.config().replicas, cx);
         self.answer(request, Said::Replicas(replicas), cx);
     }
 
     /// Answers with the owner of every key, as Cassandra's `nodetool ring` does for administrators.
     pub(super) fn on_survey(&mut self, request: RequestId, cx: &mut Context<Self>) {
-        let config = cx.config();
-        let owners = if config.bugs.is_empty() {
-            self.owners(cx)
-        } else {
-            let placed = self.placed(cx);
-            (0..config.keys).map(|key| replicas(placed, Key(key), 1, config).first().copied()).collect()
-        };
-        let outside = NodeId::all(cx.nodes()).filter(|node| !self.has(*node, cx)).collect();
+        let owners = self.owners(cx);
+        let outside = NodeId::all(cx.nodes()).filter(|node| !self.is_member(*node, cx)).collect();
         self.answer(request, Said::Owners { owners, outside }, cx);
+    }
+
+    /// Another node may answer differently, so the client gets the view that the answer rests on.
+    pub(super) fn answer(&self, request: RequestId, said: Said, cx: &mut Context<Self>) {
+        cx.reply(request, Outcome::Done(Answer { view: self.view.clone(), said }));
+    }
+
+    /// Returns up to `count` nodes that store a key, starting with its owner (DeCandia et al. 2007, 4.3).
+    pub(super) fn preference_list(&mut self, key: u64, count: u32, cx: &Context<Self>) -> Vec<NodeId> {
+        let placement = self.placement(cx);
+        let nodes = placement.preference_list(key, count);
+        planted!(cx, Bug::PointsCounted => let nodes = mistakes::points_counted(placement, key, count));
+        planted!(cx, Bug::NoWraparound => let nodes = mistakes::without_wraparound(placement, key, count));
+        planted!(cx, Bug::HashComparedWithItself => let nodes = mistakes::first_node(placement, key, count));
+        planted!(cx, Bug::ToyLookup => let nodes = mistakes::toy_lookup(placement, key, count));
+        nodes
     }
 
     /// Returns the owner of every key. They stay the same until the members change.
     fn owners(&mut self, cx: &Context<Self>) -> Vec<Option<NodeId>> {
+        planted!(cx, _ => return self.look_up_each_key(cx));
         if self.owners.0.is_empty() {
-            self.owners.0 = surveys::owners_in(self.placed(cx), cx.config().keys, cx.nodes());
+            self.owners.0 = surveys::owners_in(self.placement(cx), cx.config().keys, cx.nodes());
         }
         self.owners.0.clone()
     }
 
-    fn answer(&self, request: RequestId, said: Said, cx: &mut Context<Self>) {
-        cx.reply(request, Outcome::Done(Answer { view: self.view.clone(), said }));
-    }
-
-    fn placed(&mut self, cx: &Context<Self>) -> &Placed {
+    /// Returns the placement for the members in this node's view. It depends on nothing else, so nodes with equal views
+    /// agree on every key.
+    fn placement(&mut self, cx: &Context<Self>) -> &Placed {
         if self.placed.is_none() {
-            let members: Vec<Member> = self.members(cx).map(|node| cx.config().member(node)).collect();
-            self.placed = Some(placed(members, cx.config(), Salt::of(cx.salt())));
+            let rules = cx.config().rules();
+            planted!(cx, Bug::ModuloBehindRing => let rules = mistakes::with_modulo(rules));
+            planted!(cx, _ => return self.place_one_by_one(&rules, cx));
+
+            let members = self.members(cx).map(|node| cx.config().member(node));
+            self.placed = Some(Placed::salted(&rules, members, Salt::of(cx.salt())));
         }
         self.placed.as_ref().expect("made just now")
     }
 
-    /// Adds a new member to the placement.
-    pub(super) fn place(&mut self, member: NodeId, cx: &Context<Self>) {
+    /// Adds a new member. It takes keys from the others, and no key moves between those.
+    pub(super) fn add_to_placement(&mut self, node: NodeId, cx: &Context<Self>) {
+        assert!(self.is_member(node, cx), "{node} is not in the view of {}", cx.id());
         self.owners.0.clear();
-        if let Some(placed) = &mut self.placed {
-            join(placed, cx.config().member(member), cx.config());
-        }
+        let Some(placement) = &mut self.placed else { return };
+
+        let member = cx.config().member(node);
+        planted!(cx, Bug::CollisionOverwrites if mistakes::collides(placement, member) =>
+            mistakes::vacate(placement, member));
+        planted!(cx, Bug::LabelWithoutSeparator => return mistakes::join_by_label(placement, member, cx.config()));
+        placement.join(member);
     }
 
-    /// Removes a former member from the placement.
-    pub(super) fn displace(&mut self, member: NodeId, cx: &Context<Self>) {
+    /// Removes a former member. Only its own keys move.
+    pub(super) fn remove_from_placement(&mut self, node: NodeId, cx: &Context<Self>) {
+        assert!(!self.is_member(node, cx), "{node} is still in the view of {}", cx.id());
         self.owners.0.clear();
-        let Some(placed) = &mut self.placed else { return };
-        let bugs = &cx.config().bugs;
-        if let Placed::Ring(ring) = &mut *placed
-            && bugs.makes(Bug::RemovalTakesSharedPoints)
-        {
-            ring.tokens_of(cx.config().member(member)).for_each(|token| ring.vacate(token));
-        }
-        placed.leave(member);
-    }
-}
+        let Some(placement) = &mut self.placed else { return };
 
-/// Computes the placement for the given members.
-fn placed(members: Vec<Member>, config: &Config, salt: Salt) -> Placed {
-    let modulo =
-        config.bugs.makes_if(Bug::ModuloBehindRing, || config.placement != Scheme::Modulo).then_some(Scheme::Modulo);
-    let rules = Rules { scheme: modulo.unwrap_or(config.placement), ..config.rules() };
-    if config.bugs.is_empty() {
-        return Placed::salted(&rules, members, salt);
+        planted!(cx, Bug::RemovalTakesSharedPoints => mistakes::vacate(placement, cx.config().member(node)));
+        placement.leave(node);
     }
-    // The members join one by one, because some planted bugs act at a join. Without bugs, the result is the same.
-    let mut placed = Placed::salted(&rules, [], salt);
-    members.into_iter().for_each(|member| join(&mut placed, member, config));
-    placed
-}
-
-fn join(placed: &mut Placed, member: Member, config: &Config) {
-    if let Placed::Ring(ring) = placed {
-        let taken = |token: u64| ring.clockwise(token).next().is_some_and(|point| point.token == token);
-        if config.bugs.makes_if(Bug::CollisionOverwrites, || ring.tokens_of(member).any(taken)) {
-            ring.tokens_of(member).for_each(|token| ring.vacate(token));
-        }
-        if config.bugs.makes(Bug::LabelWithoutSeparator) {
-            let tokens = mistakes::tokens_run_together(member, config.virtual_nodes, config.hash_bits);
-            return ring.join_at(member, tokens);
-        }
-    }
-    placed.join(member);
-}
-
-/// Returns up to `count` nodes that store a key, starting with its owner.
-fn replicas(placed: &Placed, key: Key, count: u32, config: &Config) -> Vec<NodeId> {
-    let key = u64::from(key.0);
-    if let Placed::Ring(ring) = placed {
-        let position = ring.position(key);
-        let mistaken = |bug, wrong: &dyn Fn() -> Vec<NodeId>| {
-            let differs = || wrong() != placed.preference_list(key, count);
-            config.bugs.makes_if(bug, differs).then(wrong)
-        };
-        let wrong = mistaken(Bug::ToyLookup, &|| mistakes::toy_lookup(ring, position))
-            .or_else(|| mistaken(Bug::HashComparedWithItself, &|| mistakes::first_node(ring)))
-            .or_else(|| mistaken(Bug::NoWraparound, &|| mistakes::without_wraparound(ring, position, count)))
-            .or_else(|| mistaken(Bug::PointsCounted, &|| mistakes::points_counted(ring, position, count)));
-        if let Some(wrong) = wrong {
-            return wrong;
-        }
-    }
-    placed.preference_list(key, count)
 }

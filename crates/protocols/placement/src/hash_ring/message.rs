@@ -2,6 +2,7 @@
 
 use crate::families::placement::View;
 use splitbrain_core::node::{NodeId, SortedMap};
+
 /// A heartbeat. Heartbeats of one node are ordered and only grow.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Beat {
@@ -32,7 +33,7 @@ pub enum Message {
 
 impl Message {
     /// Returns the view and the heartbeats in the message.
-    pub(super) fn tells(&self) -> (&View, &SortedMap<NodeId, Beat>) {
+    pub(super) fn content(&self) -> (&View, &SortedMap<NodeId, Beat>) {
         match self {
             Message::Push { view, beats } | Message::Pull { view, beats } => (view, beats),
         }

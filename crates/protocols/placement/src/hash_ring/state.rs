@@ -7,6 +7,7 @@ use crate::parts::placement::{Member, Placed};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::compact::Cached;
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Bugs, Nanos, NodeId, SortedMap, Stable};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -69,10 +70,14 @@ impl Config {
 
     /// Returns the node with its weight and its zone.
     pub fn member(&self, node: NodeId) -> Member {
-        let zone = self.zones.values().position(|zone| zone.contains(&node)).unwrap_or(self.zones.len());
-        let weight = self.weights.get(&node).copied().filter(|_| !self.bugs.makes(Bug::WeightsIgnored));
-        let zone = if zone > 0 && self.bugs.makes(Bug::ZonesIgnored) { 0 } else { zone as u32 };
-        Member { node, weight: weight.unwrap_or(1), zone }
+        let weight = self.weights.get(&node).copied().unwrap_or(1);
+        planted!(self.bugs, Bug::WeightsIgnored => let weight = 1);
+
+        // All nodes without a zone form one more.
+        let zone = self.zones.values().position(|zone| zone.contains(&node)).unwrap_or(self.zones.len()) as u32;
+        planted!(self.bugs, Bug::ZonesIgnored => let zone = 0);
+
+        Member { node, weight, zone }
     }
 
     /// Returns the rules of placement in the terms of the family.

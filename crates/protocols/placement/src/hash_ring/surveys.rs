@@ -25,7 +25,7 @@ pub(super) fn owners_in(placed: &Placed, keys: u32, nodes: u32) -> Owners {
     SURVEYS.with_borrow_mut(|surveys| {
         let known = surveys.iter().position(|(other, owners)| owners.len() == keys as usize && other == placed);
         let survey = match known {
-            Some(place) => surveys.remove(place),
+            Some(index) => surveys.remove(index),
             None => (placed.clone(), placed.owners(keys)),
         };
 

@@ -7,7 +7,7 @@ use splitbrain_core::node::{NodeId, SortedMap};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Turns {
     len: u32,
-    /// The places that have another peer than at first, each with the first place of that peer.
+    /// The indexes that have another peer than at first, each with the first index of that peer.
     moved: SortedMap<u32, u32>,
 }
 
@@ -20,18 +20,18 @@ impl Turns {
         self.len
     }
 
-    /// Returns the peer at a place in the list of the node `me`.
-    pub fn peer(&self, place: u32, me: NodeId) -> NodeId {
-        let first = self.moved.get(&place).copied().unwrap_or(place);
+    /// Returns the peer at an index in the list of the node `me`.
+    pub fn peer(&self, index: u32, me: NodeId) -> NodeId {
+        let first = self.moved.get(&index).copied().unwrap_or(index);
         NodeId::new(first + u32::from(first as usize >= me.index()))
     }
 
-    /// Removes the peer at a place. The last one takes this place.
-    pub fn swap_remove(&mut self, place: u32) {
+    /// Removes the peer at an index. The last one takes its place.
+    pub fn swap_remove(&mut self, index: u32) {
         self.len -= 1;
         let last = self.moved.remove(&self.len).unwrap_or(self.len);
-        if place < self.len {
-            self.moved.insert(place, last);
+        if index < self.len {
+            self.moved.insert(index, last);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Planted bugs: mistakes that implementers have made or could make. Each changes one line of the protocol.
+//! Planted bugs: mistakes that implementers have made or could make. Each is one mark `planted!` in the protocol.
 
 use splitbrain_core::node::planted_bugs;
 

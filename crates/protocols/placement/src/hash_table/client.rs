@@ -5,12 +5,14 @@
 //! owners.
 
 use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact};
-use crate::hash_table::{Bug, Config, HashTable, Message, Pending, Phase, Timer, Value};
+use crate::hash_table::{Config, HashTable, Message, Pending, Phase, Timer, Value};
 use crate::parts::placement::hash_key;
 use crate::parts::register::Register;
-use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId, Revision, SortedMap};
+use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_families::store::{Key, Op, Reply};
 use splitbrain_parts::quorum::Tally;
+
 impl Config {
     /// Returns the partition of a key.
     pub(super) fn partition_of(&self, key: Key) -> Partition {
@@ -20,12 +22,13 @@ impl Config {
     /// Returns the lists of owners that must answer. While a partition moves, both lists count. So two coordinators
     /// with consecutive versions of the ring always have a list in common.
     fn lists<'a>(&self, placement: &'a Placement) -> [&'a [NodeId]; 2] {
-        let joint = placement.moves() && !self.bugs.makes(Bug::OldOwnersOnly);
+        let joint = placement.moves();
+        planted!(self.bugs, Bug::OldOwnersOnly => let joint = false);
         [&placement.owners, if joint { &placement.next } else { &placement.owners }]
     }
 
     /// Returns the value that an operation writes, or `None` if it only reads.
-    fn written(op: &Op) -> Option<Value> {
+    pub(super) fn written(op: &Op) -> Option<Value> {
         match op {
             Op::Put(_, element) => Some(Some(*element)),
             Op::Delete(_) => Some(None),
@@ -47,17 +50,17 @@ impl HashTable {
         if matches!(op, Op::Append(..) | Op::Cas(..)) {
             return cx.reply(request, Outcome::Refused("a quorum of copies cannot decide what depends on the value"));
         }
+
+        // The attempt that is in progress also answers a repeated request.
         if self.pending.contains_key(&request) {
             return;
         }
+
         let (copy, found) = (Register::default(), SortedMap::new());
-        let mut pending = Pending { op, phase: Phase::Read, copy, answers: Tally::default(), found };
-        let blind = Config::written(&op).filter(|_| cx.config().bugs.makes(Bug::VersionFromClock));
-        if let Some(value) = blind {
-            pending.copy.write(request, cx.now().0, value);
-            pending.phase = Phase::Write;
-        }
-        self.pending.insert(request, pending);
+        self.pending.insert(request, Pending { op, phase: Phase::Read, copy, answers: Tally::default(), found });
+        planted!(cx, Bug::VersionFromClock if Config::written(&op).is_some() =>
+            self.write_without_reading(request, cx));
+
         cx.fact(StoreFact::Coordinating { request });
         cx.set_timer(Timer::Patience(request), cx.config().patience);
         self.ask_owners(request, cx);
@@ -66,13 +69,17 @@ impl HashTable {
     /// Asks all owners, according to the phase of the request. This node comes last.
     pub(super) fn ask_owners(&mut self, request: RequestId, cx: &mut Context<Self>) {
         let Some(pending) = self.pending.get_mut(&request) else { return };
+
+        // Answers of another phase, or under another ring, do not count.
         pending.answers = Tally::default();
         pending.found.clear();
+
         let (ring, key) = (self.view.ring, pending.op.key());
         let message = match pending.phase {
             Phase::Read => Message::Read { request, ring, key },
             Phase::Write => Message::Write { request, ring, key, copy: pending.copy.clone() },
         };
+
         let [owners, next] = cx.config().lists(self.placement_of(key, cx.config()));
         let newcomers = next.iter().filter(|node| !owners.contains(node));
         let me = cx.id();
@@ -101,31 +108,36 @@ impl HashTable {
     ) {
         let is_current = |pending: &&mut Pending| pending.phase == Phase::Read && ring == self.view.ring;
         let Some(pending) = self.pending.get_mut(&request).filter(is_current) else { return };
-        let newer = || pending.copy.merged(&copy) != pending.copy;
-        if pending.answers.count() == 0 || !cx.config().bugs.makes_if(Bug::FirstAnswerTaken, newer) {
-            pending.copy.merge(&copy);
-        }
-        pending.answers.add(from);
-        pending.found.insert(from, copy);
-        let pending = &self.pending[&request];
-        if self.is_quorum(pending, cx.config().reads, cx.config()) {
-            self.collected(request, cx);
-        }
+
+        // Any R owners include one with the last completed write, but it need not answer first.
+        planted!(cx, Bug::FirstAnswerTaken
+            if pending.answers.count() > 0 && pending.copy.merged(&copy) != pending.copy =>
+            return self.count_copy(from, request, copy, cx));
+        pending.copy.merge(&copy);
+        self.count_copy(from, request, copy, cx);
     }
 
-    /// Continues after R copies are collected and merged. A read is complete. A write takes a version above all of
-    /// them.
-    fn collected(&mut self, request: RequestId, cx: &mut Context<Self>) {
+    /// Counts the answer of an owner. After R of them, a read is complete, and a write takes a version above them all.
+    fn count_copy(&mut self, from: NodeId, request: RequestId, copy: Register<Value>, cx: &mut Context<Self>) {
+        let pending = self.pending.get_mut(&request).expect("it has just been answered");
+        pending.answers.add(from);
+        pending.found.insert(from, copy);
+        if !self.is_quorum(&self.pending[&request], cx.config().reads, cx.config()) {
+            return;
+        }
+
         let pending = self.pending.get_mut(&request).expect("it has just been answered");
         match Config::written(&pending.op) {
+            // The newest copy may be on one owner only. Without a write-back, a later read could miss it.
             None if cx.config().write_back && !pending.copy.is_empty() => {}
             None => return self.answer_read(request, cx),
             // The client has given up this write and moved on, so the write need not take effect.
-            Some(_) if pending.copy.has_later(request) => return self.give_up(request, Outcome::Unknown, cx),
+            Some(_) if pending.copy.has_later(request) => return self.end_request(request, Outcome::Unknown, cx),
             // This node or another one has already started the write. It keeps its version and goes to more owners.
             Some(_) if pending.copy.has(request) => {}
             Some(value) => pending.copy.write(request, pending.copy.next_version(), value),
         }
+
         pending.phase = Phase::Write;
         self.ask_owners(request, cx);
     }
@@ -148,10 +160,7 @@ impl HashTable {
     /// Sends the merged copy to owners whose copy is outdated (Dynamo, section 5: read repair).
     fn repair(&mut self, pending: &Pending, cx: &mut Context<Self>) {
         let (ring, key) = (self.view.ring, pending.op.key());
-        for (to, copy) in &pending.found {
-            if *copy == pending.copy {
-                continue;
-            }
+        for (to, _) in pending.found.iter().filter(|(_, copy)| **copy != pending.copy) {
             self.send_or_handle(*to, Message::Repair { ring, key, copy: pending.copy.clone() }, cx);
         }
     }
@@ -171,7 +180,9 @@ impl HashTable {
         // An earlier attempt at the same read may have written back another copy. Its answers prove nothing about this
         // one. All attempts at a write contain that write, so their answers count.
         let is_read = Config::written(&pending.op).is_none();
-        if is_read && !pending.copy.writes().eq(writes.iter().copied()) && cx.revision() > Revision::Second {
+        let is_other_copy = is_read && !pending.copy.writes().eq(writes.iter().copied());
+        formerly!(cx, Revision::Second => let is_other_copy = false);
+        if is_other_copy {
             return;
         }
 
@@ -184,19 +195,19 @@ impl HashTable {
             return self.answer_read(request, cx);
         }
         cx.fact(StoreFact::Acknowledged { request, key: pending.op.key() });
-        self.give_up(request, Outcome::Done(Reply::Written), cx);
+        self.end_request(request, Outcome::Done(Reply::Written), cx);
     }
 
     /// Ends a request because too few owners have answered. If it has written nothing, it is refused, and the client
     /// may ask another node. Otherwise the outcome is unknown.
-    pub(super) fn out_of_patience(&mut self, request: RequestId, cx: &mut Context<Self>) {
+    pub(super) fn on_request_timeout(&mut self, request: RequestId, cx: &mut Context<Self>) {
         let Some(pending) = self.pending.get(&request) else { return };
         let harmless = pending.phase == Phase::Read || Config::written(&pending.op).is_none();
         let outcome = if harmless { Outcome::Refused("too few owners answer") } else { Outcome::Unknown };
-        self.give_up(request, outcome, cx);
+        self.end_request(request, outcome, cx);
     }
 
-    fn give_up(&mut self, request: RequestId, outcome: Outcome<Reply>, cx: &mut Context<Self>) {
+    fn end_request(&mut self, request: RequestId, outcome: Outcome<Reply>, cx: &mut Context<Self>) {
         self.pending.remove(&request);
         cx.cancel_timer(Timer::Patience(request));
         cx.fact(StoreFact::Finished { request });
@@ -204,7 +215,7 @@ impl HashTable {
     }
 
     /// Repeats the current phase of all requests after the ring has changed. Answers under the old ring do not count.
-    pub(super) fn ask_again(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn retry_requests(&mut self, cx: &mut Context<Self>) {
         let requests: Vec<RequestId> = self.pending.keys().copied().collect();
         requests.into_iter().for_each(|request| self.ask_owners(request, cx));
     }

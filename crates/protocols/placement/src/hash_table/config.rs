@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Bugs, Nanos, NodeId, SortedSet, Span};
 use splitbrain_parts::settings::{check_nodes, check_times};
+
 /// The configuration, which is the same for all nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

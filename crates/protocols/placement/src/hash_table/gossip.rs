@@ -9,7 +9,8 @@
 //! To measure silence, a node counts its own rounds and needs no clock.
 
 use crate::families::replicated_store::{RingVersion, StoreFact};
-use crate::hash_table::{Bug, Change, HashTable, Heard, Message, RingView, Timer};
+use crate::hash_table::{Change, HashTable, Heard, Message, RingView, Timer};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ impl HashTable {
         *own = Heard { beat: own.beat + 1, silent: 0 };
         if cx.nodes() > 1 {
             let chosen = cx.choose(u64::from(cx.nodes()) - 1) as usize;
-            let peer = cx.peers().nth(chosen).expect("a place below their number");
+            let peer = cx.peers().nth(chosen).expect("an index below their number");
             let beats = self.heard.iter().map(|heard| heard.beat).collect();
             cx.send(peer, Message::Gossip { ring: self.view.ring, beats });
         }
@@ -56,7 +57,7 @@ impl HashTable {
     }
 
     /// Compares the version of another node's ring. The node with the older version gets the newer ring.
-    pub(super) fn compare_rings(&mut self, from: NodeId, ring: RingVersion, cx: &mut Context<Self>) {
+    pub(super) fn compare_rings(&self, from: NodeId, ring: RingVersion, cx: &mut Context<Self>) {
         if ring < self.view.ring {
             cx.send(from, Message::Ring(self.view.clone()));
         } else if ring > self.view.ring {
@@ -66,22 +67,24 @@ impl HashTable {
 
     /// Adopts a newer ring and writes it to disk. After a restart, the node must not answer under an older version
     /// again.
-    pub(super) fn adopt(&mut self, view: Arc<RingView>, cx: &mut Context<Self>) {
+    pub(super) fn on_ring(&mut self, view: Arc<RingView>, cx: &mut Context<Self>) {
         if view.ring <= self.view.ring {
             return;
         }
-        if !cx.config().bugs.makes(Bug::RingNotPersisted) {
-            cx.write(Change::Adopt(view.clone()));
-        }
-        self.go_by(view, cx);
+
+        planted!(cx, Bug::RingNotPersisted => return self.switch_ring(view, cx));
+        cx.write(Change::Adopt(view.clone()));
+        self.switch_ring(view, cx);
     }
 
     /// Switches to a new ring: deletes copies, fetches new ones and repeats open requests.
-    pub(super) fn go_by(&mut self, view: Arc<RingView>, cx: &mut Context<Self>) {
+    pub(super) fn switch_ring(&mut self, view: Arc<RingView>, cx: &mut Context<Self>) {
+        assert!(view.ring > self.view.ring, "{} would go back to an older ring", cx.id());
         self.view = view;
         self.partners.0 = None;
-        self.trim(cx);
+
+        self.drop_unowned_copies(cx);
         self.begin_pulls(cx);
-        self.ask_again(cx);
+        self.retry_requests(cx);
     }
 }

@@ -40,7 +40,7 @@ impl RingView {
     }
 
     /// Returns the version that completes a change to the given members.
-    fn arrived(&self, target: SortedSet<NodeId>) -> Self {
+    fn completed(&self, target: SortedSet<NodeId>) -> Self {
         let placement = |(_, placement): (Partition, &Placement)| {
             let owners = if placement.moves() { &placement.next } else { &placement.owners };
             Placement { owners: owners.clone(), next: Vec::new() }
@@ -77,7 +77,7 @@ impl HashTable {
         match &view.joining {
             None if target != view.members => self.decide(view.towards(target, cx.config(), cx.salt()), cx),
             None => {}
-            Some(joining) if view.all_gained(&self.complete) => self.decide(view.arrived(joining.clone()), cx),
+            Some(joining) if view.all_gained(&self.complete) => self.decide(view.completed(joining.clone()), cx),
             // Waiting for a crashed node could take forever. If it returns, it joins again later.
             Some(joining) if target != *joining && joining.iter().any(|node| self.dead.contains(node)) => {
                 self.decide(view.towards(target, cx.config(), cx.salt()), cx);
@@ -131,10 +131,13 @@ impl HashTable {
     }
 
     fn decide(&mut self, view: RingView, cx: &mut Context<Self>) {
+        assert_eq!(cx.id(), cx.config().master, "only the master numbers the versions of the ring");
+
+        // Reports of complete transfers are about the previous version.
         let view = Arc::new(view);
         self.complete = Tally::default();
         cx.write(Change::Adopt(view.clone()));
-        self.go_by(view, cx);
+        self.switch_ring(view, cx);
     }
 
     /// Records at the master that a node has received all data that it gains.
@@ -145,7 +148,7 @@ impl HashTable {
     }
 
     /// Sets the timer for the next membership change of the administrator.
-    pub(super) fn await_administrator(&self, cx: &mut Context<Self>) {
+    pub(super) fn set_administrator_timer(&self, cx: &mut Context<Self>) {
         if let Some(administrator) = &cx.config().administrator
             && cx.id() == cx.config().master
         {
@@ -153,10 +156,10 @@ impl HashTable {
         }
     }
 
-    pub(super) fn hear_administrator(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn choose_members(&mut self, cx: &mut Context<Self>) {
         let Some(administrator) = &cx.config().administrator else { return };
         let chosen = cx.choose(administrator.sets.len() as u64) as usize;
         cx.write(Change::Want(administrator.sets[chosen].iter().copied().collect()));
-        self.await_administrator(cx);
+        self.set_administrator_timer(cx);
     }
 }

@@ -71,8 +71,9 @@
 //! again.
 //!
 //! **Files.** `client` is the coordinator, `replica` the owner, `transfer` moves partitions, `gossip` spreads news, and
-//! `master` decides about the ring. `message`, `state` and `config` contain the data types. `node` dispatches events,
-//! `waits` explains why a node makes no progress, and `bugs` lists the planted bugs.
+//! `master` decides about the ring. `message`, `state` and `config` contain the data types. `node` dispatches events.
+//! `protocol`, `features`, `constraints`, `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip
+//! them.
 //!
 //! **What is left out.** The master is a single node. While it is down, the ring stays the same, but reads and writes
 //! continue. A replicated log could replace it. Sloppy quorums and hinted handoff, which never refuse a write but give
@@ -87,7 +88,9 @@ mod features;
 mod gossip;
 mod master;
 mod message;
+mod mistakes;
 mod node;
+mod protocol;
 mod replica;
 mod state;
 mod transfer;

@@ -2,16 +2,13 @@
 //! sent.
 
 use crate::families::replicated_store::{ReplicatedStore, StoreFact};
-use crate::hash_table::config::rounds_to_all;
-use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, constraints, features};
+use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, MemberKeys, Nanos, Need,
-    Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap,
-    SortedSet, StateConstraint, schema_of,
+    Context, Fact, Node, NodeId, NotDurable, Record, RequestId, Requires, SortedMap, SortedSet,
 };
 use splitbrain_families::store::Op;
-use splitbrain_parts::quorum::{Tally, majority};
+use splitbrain_parts::quorum::Tally;
 use std::sync::Arc;
 
 impl Node for HashTable {
@@ -31,6 +28,7 @@ impl Node for HashTable {
             cx.write(Change::Adopt(first.clone()));
             first
         });
+
         let mut node = HashTable {
             view,
             pending: SortedMap::new(),
@@ -41,12 +39,15 @@ impl Node for HashTable {
             complete: Tally::default(),
             dead: SortedSet::new(),
         };
+
         cx.set_timer(Timer::Gossip, cx.config().gossip);
         if let Some(interval) = cx.config().anti_entropy {
             cx.set_timer(Timer::AntiEntropy, interval);
         }
-        node.await_administrator(cx);
-        node.trim(cx);
+        node.set_administrator_timer(cx);
+
+        // A crash may have interrupted the change to this ring.
+        node.drop_unowned_copies(cx);
         node.begin_pulls(cx);
         node
     }
@@ -55,10 +56,10 @@ impl Node for HashTable {
         match message {
             Message::Gossip { ring, beats } => self.on_gossip(from, ring, &beats, cx),
             Message::Behind { ring } => self.compare_rings(from, ring, cx),
-            Message::Ring(view) => self.adopt(view, cx),
+            Message::Ring(view) => self.on_ring(view, cx),
             Message::Read { request, ring, key } => self.on_read(from, request, ring, key, cx),
             Message::ReadReply { request, ring, copy, .. } => self.on_read_reply(from, request, ring, copy, cx),
-            Message::Write { request, ring, key, copy } => self.on_write(from, request, ring, (key, &copy), cx),
+            Message::Write { request, ring, key, copy } => self.on_write(from, request, ring, key, &copy, cx),
             Message::Written { request, ring, writes, .. } => self.on_written(from, request, ring, &writes, cx),
             Message::Repair { ring, key, copy } => {
                 self.on_repair(ring, key, &copy, cx);
@@ -78,8 +79,8 @@ impl Node for HashTable {
             Timer::Gossip => self.gossip(cx),
             Timer::Pull => self.pull(cx),
             Timer::AntiEntropy => self.compare_copies(cx),
-            Timer::Patience(request) => self.out_of_patience(request, cx),
-            Timer::Administrator => self.hear_administrator(cx),
+            Timer::Patience(request) => self.on_request_timeout(request, cx),
+            Timer::Administrator => self.choose_members(cx),
         }
     }
 
@@ -88,7 +89,7 @@ impl Node for HashTable {
     }
 
     fn view(&self, disk: &Disk) -> View {
-        self.look(disk)
+        self.to_view(disk)
     }
 
     fn waits_for(&self, id: NodeId, nodes: u32, disk: &Disk) -> Option<String> {
@@ -185,118 +186,4 @@ impl HashTable {
 
         if to == cx.id() { self.on_message(to, message, cx) } else { cx.send(to, message) }
     }
-}
-
-impl Protocol for HashTable {
-    const ABOUT: &'static str =
-        "a replicated hash table on a ring: read and write quorums that stay correct while owners change";
-    const SOURCE: &'static str =
-        "DeCandia et al. 2007 (Dynamo), section 4; Attiya, Bar-Noy & Dolev 1995; van Renesse et al. 1998";
-    const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "a read counts the write-backs of its earlier attempts",
-        is_mistake: true,
-    }];
-    const USES_SALT: bool = true;
-    const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("members", "administrator"));
-    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
-    const SIZES: &'static [u32] = &[5, 4, 3, 7];
-    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
-    const EXPLORED_SIZE: Option<u32> = Some(3);
-    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = constraints::STATE_CONSTRAINTS;
-
-    fn features() -> Vec<Feature> {
-        features::features()
-    }
-
-    fn bugs(config: &Config) -> Vec<BugCount> {
-        config.bugs.counts()
-    }
-
-    fn harness(config: &Config, nodes: u32) -> Harness {
-        let mut harness = Harness::from(Leaders::appointed(config.master, nodes));
-        harness.administrator = config.administrator.is_some().then_some("administrator");
-        harness
-    }
-
-    fn named_nodes(config: &Config, _: u32) -> Vec<NodeRole> {
-        vec![NodeRole::of("master", [config.master])]
-    }
-
-    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        config.check(nodes)
-    }
-
-    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
-        let mut unused = Vec::new();
-        if config.reads + config.writes > config.copies {
-            unused.push(("allow_stale_reads", "`reads` and `writes` together exceed `copies`"));
-        }
-        if config.write_back {
-            unused.push(("read_repair", "with `write_back`, a read writes to all owners anyway"));
-        }
-        if config.copies == 1 {
-            unused.push(("zones", "`copies` is 1"));
-        }
-        unused
-    }
-
-    /// An acknowledged write is on W disks. As the ring changes, these can be any W, so fewer may lose data.
-    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
-        let intact = (nodes + 1 - config.writes).max(majority(nodes));
-        vec![Need::of("nodes", NodeId::all(nodes), intact)]
-    }
-
-    /// As many nodes as the larger quorum. With fewer, no partition could serve both reads and writes.
-    fn needs(config: &Config, nodes: u32) -> Vec<Need> {
-        vec![Need::of("nodes", NodeId::all(nodes), config.reads.max(config.writes))]
-    }
-
-    /// A write first reads and then writes, and both must succeed within the coordinator's patience.
-    fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
-        vec![Deadline::of("patience", config.patience, 4, 2)]
-    }
-
-    fn config_schema() -> Option<serde_json::Value> {
-        Some(schema_of::<Config>())
-    }
-
-    fn base_timeout(config: &Config) -> Nanos {
-        config.gossip * u64::from(config.suspect_after)
-    }
-
-    /// Crashed nodes are detected and removed from the ring, and the ring changes again when they return. Each version
-    /// spreads in a number of rounds that grows with the logarithm of the number of nodes. Then each owner compares its
-    /// copies with every other owner. The limit starts again whenever the backlog has shrunk.
-    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let trip = delays.message_max + delays.sync_max;
-        let spread = config.gossip * (2 * rounds_to_all(nodes)) + trip * 2;
-        let suspicion = config.gossip * u64::from(config.suspect_after) + spread;
-        let change = (spread + config.patience * 2 + trip * 6 + config.gossip) * 2;
-        let compared = (config.anti_entropy.unwrap_or(Nanos::ZERO) + trip) * u64::from(nodes + 1);
-
-        // An administrator never stops, so the cluster must find a gap between two changes.
-        let tries = if config.administrator.is_some() { 3 } else { 1 };
-        let repair = (suspicion + change * 2) * tries + compared;
-
-        // Meanwhile, each client tries the nodes until it finds a survivor.
-        let search = (config.patience + delays.retry_max) * u64::from(nodes + 1);
-        repair.max(suspicion + search)
-    }
-
-    /// Two rounds, to read and to write, after the coordinator and the owners have the same ring. A change of the ring
-    /// takes two versions, and each spreads by gossip.
-    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
-        let trip = delays.message_max + delays.sync_max * 2;
-        let spread = config.gossip * (2 * rounds_to_all(nodes)) + trip * 2;
-        Some((spread + config.patience + delays.refusal_max) * 2 + trip * 8)
-    }
-
-    /// A request usually takes two rounds. Sometimes an owner does not answer in time.
-    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
-        Some(config.patience + (delays.message_max + delays.sync_max * 2) * 8)
-    }
-
-    splitbrain_core::former_names!(Protocol);
 }

@@ -2,8 +2,9 @@
 //! sections 4.5 and 4.7).
 
 use crate::families::replicated_store::{RingVersion, StoreFact};
-use crate::hash_table::{Bug, Change, HashTable, Message, RingView, Timer, Value};
+use crate::hash_table::{Change, HashTable, Message, RingView, Timer, Value};
 use crate::parts::register::Register;
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Digest, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_families::store::Key;
 
@@ -17,16 +18,14 @@ impl RingView {
 
 impl HashTable {
     /// Whether the node uses this version of the ring. Otherwise, the node with the older version gets the newer ring.
-    pub(super) fn goes_by(&self, ring: RingVersion, from: NodeId, cx: &mut Context<Self>) -> bool {
-        if ring == self.view.ring || ring < self.view.ring && cx.config().bugs.makes(Bug::AnyVersionServed) {
-            return true;
+    pub(super) fn has_same_ring(&self, ring: RingVersion, from: NodeId, cx: &mut Context<Self>) -> bool {
+        // After this owner has handed its data on, a write under the old ring would never reach the new owners.
+        let is_same = ring == self.view.ring;
+        planted!(cx, Bug::AnyVersionServed => let is_same = ring <= self.view.ring);
+        if !is_same {
+            self.compare_rings(from, ring, cx);
         }
-        if ring < self.view.ring {
-            cx.send(from, Message::Ring(self.view.clone()));
-        } else {
-            cx.send(from, Message::Behind { ring: self.view.ring });
-        }
-        false
+        is_same
     }
 
     /// Answers a read with this owner's copy. A new owner answers too, even if it is still fetching its data: the
@@ -39,7 +38,7 @@ impl HashTable {
         key: Key,
         cx: &mut Context<Self>,
     ) {
-        if !self.goes_by(ring, from, cx) {
+        if !self.has_same_ring(ring, from, cx) {
             return;
         }
         let copy = cx.stable().copy(key).cloned().unwrap_or_default();
@@ -53,30 +52,34 @@ impl HashTable {
         from: NodeId,
         request: RequestId,
         ring: RingVersion,
-        (key, copy): (Key, &Register<Value>),
+        key: Key,
+        copy: &Register<Value>,
         cx: &mut Context<Self>,
     ) {
-        if !self.goes_by(ring, from, cx) {
+        if !self.has_same_ring(ring, from, cx) {
             return;
         }
-        self.absorb(key, copy, cx);
+        self.merge_copy(key, copy, cx);
         cx.fact(StoreFact::Served { key, partition: cx.config().partition_of(key), ring });
         let writes = copy.writes().collect();
         self.send_or_handle(from, Message::Written { request, ring, key, writes }, cx);
     }
 
     /// Merges a copy of a key into this node's own copy, if the node is an owner of the key.
-    pub(super) fn absorb(&mut self, key: Key, other: &Register<Value>, cx: &mut Context<Self>) {
+    pub(super) fn merge_copy(&mut self, key: Key, other: &Register<Value>, cx: &mut Context<Self>) {
         if !self.placement_of(key, cx.config()).has(cx.id()) || other.is_empty() {
             return;
         }
+
+        // Merging is commutative and idempotent, so copies may arrive in any order, and more than once.
         let own = cx.stable().copy(key);
         let copy = own.map_or_else(|| other.clone(), |own| own.merged(other));
         if own == Some(&copy) {
             return;
         }
-        let record = Change::Store { key, partition: cx.config().partition_of(key), copy };
-        if cx.config().bugs.makes(Bug::AcknowledgedBeforeDurable) { cx.write_lazy(record) } else { cx.write(record) }
+
+        cx.write(Change::Store { key, partition: cx.config().partition_of(key), copy });
+        planted!(cx, Bug::AcknowledgedBeforeDurable => cx.skip_sync());
     }
 
     /// Iterates over the copies of all keys that both this node and `other` own, now or after the current change.
@@ -112,9 +115,10 @@ impl HashTable {
 
     /// Sends all copies that differ, and asks for the copies that this node lacks or has in a different state.
     pub(super) fn on_digest(&mut self, from: NodeId, ring: RingVersion, hashes: &[(Key, u64)], cx: &mut Context<Self>) {
-        if !self.goes_by(ring, from, cx) {
+        if !self.has_same_ring(ring, from, cx) {
             return;
         }
+
         // Most comparisons find nothing.
         if self.hashes_shared_with(from, cx).eq(hashes.iter().copied()) {
             return;
@@ -139,10 +143,10 @@ impl HashTable {
         wants: &[Key],
         cx: &mut Context<Self>,
     ) {
-        if !self.goes_by(ring, from, cx) {
+        if !self.has_same_ring(ring, from, cx) {
             return;
         }
-        copies.iter().for_each(|(key, copy)| self.absorb(*key, copy, cx));
+        copies.iter().for_each(|(key, copy)| self.merge_copy(*key, copy, cx));
         let own = |key: &Key| Some((*key, cx.stable().copy(*key)?.clone()));
         let copies: Vec<(Key, Register<Value>)> = wants.iter().filter_map(own).collect();
         if !copies.is_empty() {
@@ -152,7 +156,7 @@ impl HashTable {
 
     pub(super) fn on_repair(&mut self, ring: RingVersion, key: Key, copy: &Register<Value>, cx: &mut Context<Self>) {
         if ring == self.view.ring {
-            self.absorb(key, copy, cx);
+            self.merge_copy(key, copy, cx);
         }
     }
 }

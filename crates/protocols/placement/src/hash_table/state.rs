@@ -212,7 +212,7 @@ impl fmt::Display for View {
 
 impl HashTable {
     /// Returns the view of the node.
-    pub(super) fn look(&self, disk: &Disk) -> View {
+    pub(super) fn to_view(&self, disk: &Disk) -> View {
         View { ring: self.view.ring, gains: self.pulled.len(), keys: disk.copies.len(), pending: self.pending.len() }
     }
 }

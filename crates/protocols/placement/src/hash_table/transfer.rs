@@ -5,11 +5,13 @@
 //! sure that the destination node does not receive any duplicate transfers." (Dynamo, section 4.9)
 
 use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact};
-use crate::hash_table::{Bug, Change, HashTable, Message, Timer, Value};
+use crate::hash_table::{Change, HashTable, Message, Timer, Value};
 use crate::parts::register::Register;
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId, SortedMap};
 use splitbrain_families::store::Key;
 use splitbrain_parts::quorum::Tally;
+
 impl HashTable {
     /// Starts to fetch all partitions that the node gains, after a start or a change of the ring.
     pub(super) fn begin_pulls(&mut self, cx: &mut Context<Self>) {
@@ -31,6 +33,7 @@ impl HashTable {
         if self.has_pulled(cx) {
             return self.report_complete(cx);
         }
+
         let mut asked: SortedMap<NodeId, Vec<Partition>> = SortedMap::new();
         for (partition, from) in &self.pulled {
             let owners = &self.placement(*partition).owners;
@@ -51,11 +54,13 @@ impl HashTable {
     fn has_pulled(&self, cx: &Context<Self>) -> bool {
         let from = |(partition, from): (&Partition, &Tally)| from.count_among(&self.placement(*partition).owners);
         let reached = |fence: u32| self.pulled.iter().all(|pulled| from(pulled) >= fence);
-        let bugs = &cx.config().bugs;
-        reached(cx.config().fence())
-            || bugs.makes_if(Bug::OneSourceSuffices, || reached(1))
-            || bugs.makes_if(Bug::FenceForgetsReaders, || reached(cx.config().copies - cx.config().writes + 1))
-            || bugs.makes(Bug::ServesBeforeTransfer)
+
+        let has_pulled = reached(cx.config().fence());
+        planted!(cx, Bug::OneSourceSuffices => let has_pulled = has_pulled || reached(1));
+        planted!(cx, Bug::FenceForgetsReaders => let has_pulled =
+            has_pulled || reached(cx.config().copies - cx.config().writes + 1));
+        planted!(cx, Bug::ServesBeforeTransfer => let has_pulled = true);
+        has_pulled
     }
 
     fn report_complete(&mut self, cx: &mut Context<Self>) {
@@ -74,18 +79,17 @@ impl HashTable {
         partitions: Vec<Partition>,
         cx: &mut Context<Self>,
     ) {
-        if !self.goes_by(ring, from, cx) {
+        if !self.has_same_ring(ring, from, cx) {
             return;
         }
+
+        // The old owner keeps its copies. The message may be lost, or the new owner may crash.
         let wanted = |key: &Key| partitions.contains(&cx.config().partition_of(*key));
         let copies = cx.stable().copies().filter(|(key, _)| wanted(key));
         let copies = copies.map(|(key, copy)| (key, copy.clone())).collect();
         cx.send(from, Message::Transfer { ring, partitions, copies });
-        let given_up = |placement: &Placement, me| placement.moves() && !placement.next.contains(&me);
-        let any = || !self.copies_where(given_up, cx).is_empty();
-        if cx.config().bugs.makes_if(Bug::DropsBeforeHandover, any) {
-            self.drop_copies(given_up, cx);
-        }
+        planted!(cx, Bug::DropsBeforeHandover if !self.copies_where(Self::is_leaving, cx).is_empty() =>
+            self.drop_copies(Self::is_leaving, cx));
     }
 
     /// Merges the copies from an old owner.
@@ -97,11 +101,14 @@ impl HashTable {
         copies: &[(Key, Register<Value>)],
         cx: &mut Context<Self>,
     ) {
-        let stale = ring != self.view.ring && !cx.config().bugs.makes(Bug::EarlierTransferCounted);
-        if stale || self.pulled.is_empty() {
+        // A transfer for an earlier ring lacks the writes since then.
+        let is_current = ring == self.view.ring;
+        planted!(cx, Bug::EarlierTransferCounted => let is_current = true);
+        if !is_current || self.pulled.is_empty() {
             return;
         }
-        copies.iter().for_each(|(key, copy)| self.absorb(*key, copy, cx));
+
+        copies.iter().for_each(|(key, copy)| self.merge_copy(*key, copy, cx));
         for partition in partitions {
             if let Some(heard) = self.pulled.get_mut(partition) {
                 heard.add(from);
@@ -114,11 +121,9 @@ impl HashTable {
 
     /// Deletes the copies of partitions that this node no longer owns. The master removes an owner from the ring only
     /// after enough other owners have every write.
-    pub(super) fn trim(&mut self, cx: &mut Context<Self>) {
-        let keeps = || cx.stable().copies().next().is_some();
-        if !self.view.members.contains(&cx.id()) && cx.config().bugs.makes_if(Bug::EvictedKeepsCopies, keeps) {
-            return;
-        }
+    pub(super) fn drop_unowned_copies(&mut self, cx: &mut Context<Self>) {
+        planted!(cx, Bug::EvictedKeepsCopies
+            if !self.view.members.contains(&cx.id()) && cx.stable().copies().count() > 0 => return);
         self.drop_copies(|placement, me| !placement.moves() && !placement.has(me), cx);
     }
 

@@ -49,7 +49,7 @@ pub struct Config {
     /// How often a failed `get` is repeated.
     pub retries: u32,
     /// The limit of retries and hedges, in percent of the first attempts. `null` means no limit.
-    #[serde(deserialize_with = "crate::percent::optional")]
+    #[serde(deserialize_with = "optional_percent")]
     pub retry_budget: Option<u32>,
     /// The time after which a `get` without an answer is sent a second time. Default: never.
     pub hedge: Option<Nanos>,
@@ -206,4 +206,9 @@ impl Protocol for LoadBalancer {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         limits::average(config, delays)
     }
+}
+
+fn optional_percent<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<u32>, D::Error> {
+    let written = Option::<serde_json::Value>::deserialize(deserializer)?;
+    written.map(crate::percent::required).transpose().map_err(serde::de::Error::custom)
 }
