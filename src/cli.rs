@@ -49,7 +49,9 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
         Extension { define: exec::define, run: &|matches| Next::Exit(exec::run(matches)) },
         Extension { define: driver::define, run: &|matches| Next::Exit(driver::run(matches)) },
     ];
-    let bundle = Bundle { files: FILES, version: Some(VERSION), extensions: &extensions };
+    let sources = [splitbrain_consensus::SOURCES, splitbrain_commit::SOURCES, splitbrain_placement::SOURCES];
+    let sources: Vec<_> = sources.into_iter().flatten().collect();
+    let bundle = Bundle { files: FILES, version: Some(VERSION), sources: &sources, extensions: &extensions };
 
     let new = maelstrom::options_of_new(&args);
     let code = match new.and_then(|matches| maelstrom::translate_new(&matches, &entries, has_wasi)) {

@@ -72,6 +72,8 @@ pub mod spec;
 
 #[cfg(feature = "cli")]
 pub use cli::main;
+#[doc(hidden)]
+pub use splitbrain_base::compact;
 #[doc(inline)]
 pub use splitbrain_base::{
     consistency, engine, experiment, faults, node, planted_bugs, prelude, scenario, search, simple,

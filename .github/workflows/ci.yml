@@ -22,7 +22,7 @@ jobs:
         stages:
           - lint features scripts install
           - test slow verdicts servers pages clusters
-          - compatibility libraries programs disks instructions packages
+          - clean compatibility libraries programs disks instructions packages
           - wasm site platforms
     steps:
       - uses: actions/checkout@v5

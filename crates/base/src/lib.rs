@@ -20,6 +20,8 @@ mod v1;
 #[cfg(feature = "cli")]
 pub use cli::main;
 // Users implement the traits in these, so the inside shares them.
+#[doc(hidden)]
+pub use splitbrain_core::compact;
 pub use splitbrain_core::{node, planted_bugs};
 pub use splitbrain_simple as simple;
 

@@ -328,6 +328,10 @@ pub(crate) struct NewArgs {
     #[arg(long = "crate", value_name = "NAME")]
     #[arg(conflicts_with_all = ["protocol", "experiment", "maelstrom", "out", "set", "plan", "Planted"])]
     pub crate_folder: Option<String>,
+    /// With `--crate`: copy the source of a built-in protocol, without its planted bugs: `raft`, `paxos`,
+    /// `multi-paxos`, `two-phase-commit`, `hash-ring` or `hash-table`
+    #[arg(long, value_name = "PROTOCOL", requires = "crate_folder")]
+    pub from: Option<String>,
     /// With `--crate`: the splitbrain repository to depend on [default: the one that this program was built from]
     #[arg(long, value_name = "FOLDER", requires = "crate_folder")]
     pub source: Option<PathBuf>,

@@ -1,5 +1,6 @@
 //! What a program adds to the command line, besides its protocols.
 
+use splitbrain_registry::Source;
 use std::ffi::OsString;
 use std::path::PathBuf;
 
@@ -10,6 +11,8 @@ pub struct Bundle<'a> {
     pub files: &'a [(&'a str, &'a str)],
     /// The text of `--version`, if it says more than the number of the release.
     pub version: Option<&'static str>,
+    /// The protocols that `new --crate --from` can copy.
+    pub sources: &'a [&'a Source],
     /// Further commands.
     pub extensions: &'a [Extension<'a>],
 }

@@ -164,7 +164,7 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
         Command::Validate(args) => validate::run(catalog, args),
         Command::Maelstrom { .. } => maelstrom::forward(),
         Command::New(args) if args.maelstrom.is_some() => maelstrom::forward(),
-        Command::New(args) => new::run(catalog, args),
+        Command::New(args) => new::run(catalog, bundle.sources, args),
         Command::List(args) => list::run(catalog, args),
         Command::Explain(args) => explain::run(catalog, args),
         Command::Schema(args) => {

@@ -1,5 +1,8 @@
 //! Protocols by name. After this point, the rest of the program handles them without knowing their types.
 
+mod source;
+
+pub use source::{Source, SourceFile};
 use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
 use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;

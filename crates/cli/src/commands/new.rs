@@ -1,5 +1,7 @@
 //! `new`: writes a scenario to start from, or copies a built-in file.
 
+mod clean_source;
+mod copied_protocol;
 mod project;
 mod rust_crate;
 
@@ -14,14 +16,18 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_experiment::{ChartKind, Metric, Question};
-use splitbrain_registry::{Entry, scenario_schema};
+use splitbrain_registry::{Entry, Source, scenario_schema};
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::{Scenario, apply_override};
 use std::path::Path;
 
-pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, sources: &[&Source], args: &NewArgs) -> Result<u8, Failure> {
     if let Some(folder) = &args.crate_folder {
-        return rust_crate::run(folder, args.source.as_deref());
+        let new = rust_crate::NewCrate::at(folder, args.source.as_deref())?;
+        return match &args.from {
+            Some(protocol) => copied_protocol::write(&new, protocol, sources, catalog),
+            None => new.write_actor(),
+        };
     }
 
     let entries = catalog.entries;

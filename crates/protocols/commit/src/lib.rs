@@ -5,9 +5,11 @@ pub mod families;
 pub mod parts;
 pub mod replicated_commit;
 pub mod sharded_log;
+mod sources;
 pub mod three_phase_commit;
 pub mod two_phase_commit;
 
+pub use sources::SOURCES;
 use splitbrain_registry::{Entry, entry, explorable_entry};
 
 /// Returns the protocols of this crate.

@@ -5,7 +5,9 @@ mod features;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod raft;
+mod sources;
 
+pub use sources::SOURCES;
 use splitbrain_registry::{Entry, explorable_entry};
 
 /// Returns the protocols of this crate.

@@ -7,7 +7,9 @@ pub mod hash_table;
 pub mod load_balancer;
 pub mod parts;
 mod percent;
+mod sources;
 
+pub use sources::SOURCES;
 use splitbrain_registry::{Entry, entry, explorable_entry};
 
 /// Returns the protocols of this crate.

@@ -1,4 +1,4 @@
-//! `new --crate`: writes a Rust crate with a small protocol and its tests.
+//! `new --crate`: writes a Rust crate, by default with a small protocol and its tests.
 
 use crate::shared::output::{Failure, print};
 use crate::shared::write::write_new;
@@ -11,29 +11,63 @@ const LIBRARY: &str = include_str!("../../../templates/lib.rs");
 /// The names with which the new crate would hide a crate that it needs.
 const TAKEN: [&str; 6] = ["splitbrain", "splitbrain_base", "std", "core", "alloc", "test"];
 
-/// Creates the crate in `folder`. `source` is a copy of the splitbrain repository.
-pub(crate) fn run(folder: &str, source: Option<&Path>) -> Result<u8, Failure> {
-    let path = Path::new(folder);
-    let name = name_of(path)?;
-    if path.symlink_metadata().is_ok() && !path.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
-        return Err(Failure::Bad(format!("{folder} already exists: expected a new or an empty folder")));
-    }
-    let source = match source {
-        Some(source) => Some(repository(source).ok_or_else(|| no_repository(source))?),
-        None => repository(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")),
-    };
+/// A crate that does not exist yet.
+pub(super) struct NewCrate<'a> {
+    folder: &'a str,
+    pub name: &'a str,
+    /// A copy of the splitbrain repository. Without one, the crate depends on the package of this version.
+    repository: Option<PathBuf>,
+}
 
-    write_new(&path.join("Cargo.toml"), &manifest(name, source.as_deref()))?;
-    write_new(&path.join("src/lib.rs"), LIBRARY)?;
-    write_new(&path.join(".gitignore"), "/target\n")?;
-    // The crate starts with the versions that splitbrain is tested with. Cargo removes those that it does not need.
-    if let Some(Ok(lock)) = source.map(|source| std::fs::read_to_string(source.join("Cargo.lock"))) {
-        write_new(&path.join("Cargo.lock"), &lock)?;
+impl<'a> NewCrate<'a> {
+    /// Checks the folder, the name, and the repository that the user has named.
+    pub fn at(folder: &'a str, source: Option<&Path>) -> Result<Self, Failure> {
+        let path = Path::new(folder);
+        let name = name_of(path)?;
+        if path.symlink_metadata().is_ok() && !path.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
+            return Err(Failure::Bad(format!("{folder} already exists: expected a new or an empty folder")));
+        }
+
+        let repository = match source {
+            Some(source) => Some(repository(source).ok_or_else(|| no_repository(source))?),
+            None => repository(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")),
+        };
+        Ok(NewCrate { folder, name, repository })
     }
 
-    let next = format!("cd {} && cargo test", quoted_path(folder));
-    print(&joined([format!("written to {folder}"), String::new(), next]))?;
-    Ok(0)
+    /// Returns the line of a manifest that selects a package, which is in `subfolder` of the repository.
+    pub fn dependency(&self, subfolder: Option<&str>) -> String {
+        let Some(mut path) = self.repository.clone() else {
+            return format!("version = \"{}\"", env!("CARGO_PKG_VERSION"));
+        };
+        path.extend(subfolder);
+        // A string of JSON is also one of TOML.
+        format!("path = {}", serde_json::json!(path))
+    }
+
+    pub fn write_file(&self, path: &str, text: &str) -> Result<(), Failure> {
+        write_new(&Path::new(self.folder).join(path), text)
+    }
+
+    /// Writes what every crate has, and prints the command to run next.
+    pub fn finish(&self, manifest: &str, command: &str) -> Result<u8, Failure> {
+        self.write_file("Cargo.toml", manifest)?;
+        self.write_file(".gitignore", "/target\n")?;
+
+        // The crate starts with the versions that splitbrain is tested with. Cargo removes those that it does not need.
+        if let Some(Ok(lock)) = self.repository.as_ref().map(|path| std::fs::read_to_string(path.join("Cargo.lock"))) {
+            self.write_file("Cargo.lock", &lock)?;
+        }
+
+        let next = format!("cd {} && {command}", quoted_path(self.folder));
+        print(&joined([format!("written to {}", self.folder), String::new(), next]))?;
+        Ok(0)
+    }
+
+    pub fn write_actor(&self) -> Result<u8, Failure> {
+        self.write_file("src/lib.rs", LIBRARY)?;
+        self.finish(&manifest(self.name, &self.dependency(Some("crates/base"))), "cargo test")
+    }
 }
 
 /// Returns the name of the crate, which is the last part of its path.
@@ -61,13 +95,7 @@ fn no_repository(folder: &Path) -> Failure {
     Failure::Bad(format!("--source {}: {expected}", folder.display()))
 }
 
-/// Without a repository, the crate depends on the package of this version.
-fn manifest(name: &str, source: Option<&Path>) -> String {
-    // A string of JSON is also one of TOML.
-    let place = match source {
-        Some(source) => format!("path = {}", serde_json::json!(source.join("crates/base"))),
-        None => format!("version = \"{}\"", env!("CARGO_PKG_VERSION")),
-    };
+fn manifest(name: &str, dependency: &str) -> String {
     format!(
         r#"[package]
 name = "{name}"
@@ -76,7 +104,7 @@ edition = "2024"
 
 [dependencies.splitbrain]
 package = "splitbrain-base"
-{place}
+{dependency}
 default-features = false
 features = ["pages"] # a web page for each failure
 
