@@ -93,7 +93,7 @@ fn a_claim_has_a_chart_or_a_page() {
     }
     let svg = read_to_string(out.join("replication-cost.svg")).unwrap();
     for text in
-        ["<title>Does replication", "<desc>", "(refuted)", "1 to 5 nodes", "12 seeds", "of runs (95 % confidence)"]
+        ["<title>Does replication", "<desc>", "(refuted)", "1 to 5 nodes", "12 seeds", "of runs (99.9 % confidence)"]
     {
         assert!(svg.contains(text), "{text}");
     }
@@ -138,7 +138,7 @@ fn a_chart_needs_no_file() {
     assert!(splitbrain(&["validate", &new]).out.contains("an experiment of 6 points"));
 }
 
-/// Final reads of a whole store were once mistaken for reads of a register, and sets for transactions.
+/// Final reads of a whole store are not reads of a register, and sets are not transactions.
 #[test]
 fn exported_histories_of_weak_stores_hold() {
     for name in ["model-store/causal", "model-store/pram", "model-store/eventual", "ap-store/set", "ap-store/counter"] {

@@ -71,7 +71,7 @@ fn a_heat_map_shows_the_intervals_of_its_uncertain_fields() {
 #[test]
 fn the_worst_of_a_few_runs_is_a_lower_bound() {
     let (_, ran) = ask("worst", &[], "two-phase-commit --set loss=0.1 --set run.for=1s --measure in-doubt");
-    assert!(ran.out.contains("≥ ") && ran.out.contains("up to 11.4 % of runs are worse"), "{}", ran.out);
+    assert!(ran.out.contains("≥ ") && ran.out.contains("up to 22.4 % of runs are worse"), "{}", ran.out);
 }
 
 #[test]

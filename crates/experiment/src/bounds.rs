@@ -1,6 +1,7 @@
 //! Results that were the same in all runs, and how often further runs could still differ.
 
-use crate::estimate::{are_equal, may_differ};
+use crate::estimate::are_equal;
+use crate::interval::of_share;
 use crate::load::Experiment;
 use crate::measure::Measured;
 use splitbrain_core::spec::measure::Sample;
@@ -16,7 +17,7 @@ pub struct Bound {
     pub runs: usize,
     /// The number of points.
     pub points: usize,
-    /// The largest share of runs that may give another result, at a confidence level of 95 %.
+    /// The largest share of runs that may give another result, at the confidence level of all intervals, 99.9 %.
     pub most: f64,
 }
 
@@ -33,7 +34,7 @@ pub fn bounds(experiment: &Experiment, measured: &Measured) -> Vec<Bound> {
         match bounds.iter_mut().find(same) {
             Some(bound) => bound.points += 1,
             None => {
-                let most = may_differ(runs);
+                let (_, most) = of_share(0, runs);
                 bounds.push(Bound { series: series.clone(), sample: first, runs, points: 1, most });
             }
         }

@@ -216,17 +216,14 @@ fn of_bound(bound: &Bound) -> String {
     let at = if *points == 1 { "at 1 point".to_owned() } else { format!("at each of {points} points") };
     let [most, least] = [*most, 1.0 - most].map(|share| format!("{:.2} %", share * 100.0));
     let runs_text = count(*runs as u64, "run");
-    match sample {
-        Sample::Outcome(false) => format!("{series}: exactly 0 of {runs_text} {at}: at most {most} (95 % confidence)"),
-        Sample::Outcome(true) => {
-            format!("{series}: exactly {runs} of {runs_text} {at}: at least {least} (95 % confidence)")
-        }
-        Sample::Share(0, _) => {
-            format!("{series}: exactly 0 in {runs_text} {at}: more in at most {most} of runs (95 % confidence)")
-        }
+    let bound = match sample {
+        Sample::Outcome(false) => format!("exactly 0 of {runs_text} {at}: at most {most}"),
+        Sample::Outcome(true) => format!("exactly {runs} of {runs_text} {at}: at least {least}"),
+        Sample::Share(0, _) => format!("exactly 0 in {runs_text} {at}: more in at most {most} of runs"),
         Sample::Share(of, all) if of == all => {
-            format!("{series}: exactly 100 % in {runs_text} {at}: less in at most {most} of runs (95 % confidence)")
+            format!("exactly 100 % in {runs_text} {at}: less in at most {most} of runs")
         }
-        _ => format!("{series}: the same in {runs_text} {at}: otherwise in at most {most} of runs (95 % confidence)"),
-    }
+        _ => format!("the same in {runs_text} {at}: otherwise in at most {most} of runs"),
+    };
+    format!("{series}: {bound} (99.9 % confidence)")
 }

@@ -80,7 +80,7 @@ fn exactly_none_of_some_runs_is_told_with_its_bound() {
     // The bound for 0 of 20, from Newcombe (1998, table I).
     assert!((none.most - 0.1611).abs() < 5e-5 && none.runs == 20, "{none:?}");
     let text = charted::text(&one, &splitbrain::experiment::findings(&one, &measured), &bounds, &[]);
-    assert!(text.contains("exactly 0 of 20 runs at each of ") && text.contains("at most 16.11 % (95 %"), "{text}");
+    assert!(text.contains("exactly 0 of 20 runs at each of ") && text.contains("at most 31.62 % (99.9 %"), "{text}");
     assert!(text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("it predicts 0"), "{text}");
     let reference = experiment("two-decisions", "0..1", |_| ());
     let text = charted::text(&reference, &findings(&reference), &[], &[]);

@@ -10,7 +10,7 @@ use splitbrain_core::node::Chance;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_experiment::{
-    ChartKind, Experiment, LoadInWords, Metric, Point, Sample, Statistic, may_differ, setting,
+    ChartKind, Experiment, LoadInWords, Metric, Point, Sample, Statistic, interval_of_share, setting,
 };
 use splitbrain_scenario::{ScenarioFile, has_round_trips};
 use std::collections::BTreeSet;
@@ -57,7 +57,8 @@ fn sample(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
         }
         TOTAL => seeds,
         WORST => {
-            format!("{WORST} of {seeds}: up to {} of runs are worse", percent(may_differ(file.seeds.count() as usize)))
+            let (_, worse) = interval_of_share(0, file.seeds.count() as usize);
+            format!("{WORST} of {seeds}: up to {} of runs are worse", percent(worse))
         }
         first => format!("{first} of {seeds}"),
     }];
