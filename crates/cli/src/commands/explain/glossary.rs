@@ -105,6 +105,11 @@ pub(crate) const TERMS: &[Term] = &[
         "this program",
     ),
     term(
+        &["feature"],
+        "An optional part of a protocol, such as snapshots. A hunt switches features on at random.",
+        "this program",
+    ),
+    term(
         &["flp", "flp result"],
         "If messages may take any time and one node may crash, no deterministic protocol can guarantee that consensus \
          is ever reached. Real protocols are always safe, and make progress while messages are fast enough.",
@@ -180,9 +185,26 @@ pub(crate) const TERMS: &[Term] = &[
         "Gilbert & Lynch 2002",
     ),
     term(
+        &["open load"],
+        "Requests arrive at a fixed rate, whether or not earlier ones have been answered. So a slow cluster cannot \
+         lower its own load, as it does with clients that wait.",
+        "Schroeder, Wierman & Harchol-Balter 2006",
+    ),
+    term(
+        &["oracle"],
+        "The code that watches the facts of the nodes and the replies to clients, and runs the checks of a family.",
+        "this program",
+    ),
+    term(
         &["others"],
         "In the `groups` and `links` of a fault: all nodes that the fault does not name. `clients` means the same for \
          clients.",
+        "this program",
+    ),
+    term(
+        &["planted bug"],
+        "A known mistake in a built-in protocol, which `--bug` switches on. A trace shows each step in which it \
+         takes effect.",
         "this program",
     ),
     term(
@@ -190,6 +212,11 @@ pub(crate) const TERMS: &[Term] = &[
         "A set of nodes that is large enough to decide. Quorums overlap: two conflicting decisions would both need the \
          vote of the same node, and it votes for only one of them. The usual quorum is a majority.",
         "Gifford 1979; Howard, Malkhi & Spiegelman 2016",
+    ),
+    term(
+        &["reached"],
+        "The line of a report that counts the facts of a run. `expect.reaches` names those that must occur.",
+        "this program",
     ),
     term(
         &["seed"],
@@ -245,6 +272,11 @@ pub(crate) const TERMS: &[Term] = &[
         "this program",
     ),
     term(
+        &["story"],
+        "The main events of a run in a few lines of its report, such as faults and changes of the leader.",
+        "this program",
+    ),
+    term(
         &["strict serializability"],
         "Transactions have the same results as if they had run one after another, in an order that respects real \
          time.",
@@ -278,6 +310,16 @@ pub(crate) const TERMS: &[Term] = &[
         "A coordinator asks all sites to vote, and then tells them the decision. If it crashes in between, sites that \
          have voted to commit must wait for it.",
         "Gray 1978",
+    ),
+    term(
+        &["untested"],
+        "A check, a feature or a fault that had no effect in any run of a search. A pass says nothing about it.",
+        "this program",
+    ),
+    term(
+        &["verdict"],
+        "The result of a run, such as pass, violated or stalled. It decides the exit code.",
+        "docs/concepts.md",
     ),
     term(
         &["view", "view service"],
