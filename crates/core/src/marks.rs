@@ -72,6 +72,13 @@ impl<N: Node> Context<'_, N> {
         *barrier = false;
     }
 
+    /// Returns whether a former revision must also make the mistakes that were corrected since. Schedules need them,
+    /// and so do the failures of planted bugs. In any other run, they could raise a false alarm.
+    #[doc(hidden)]
+    pub fn repeats_mistakes(&self) -> bool {
+        self.surroundings().is_none_or(|surroundings| !surroundings.corrects_mistakes)
+    }
+
     /// Takes back the preceding [`Context::set_timer`].
     #[doc(hidden)]
     pub fn skip_timer(&mut self) {

@@ -298,6 +298,7 @@ impl Prepared {
     /// Prepares the protocol for a timed run.
     pub(crate) fn timed_blueprint(&self, seed: u64) -> Blueprint {
         let mut blueprint = self.scripted_blueprint();
+        blueprint.surroundings.corrects_mistakes = self.former.is_some() && self.scenario.file.without_bugs().is_none();
         if blueprint.revision > Revision::Fourth {
             blueprint.surroundings.salt = if self.protocol().uses_salt { seed } else { 0 };
             blueprint.damages_named_disks = self.scenario.file.disk.budget.is_none();
