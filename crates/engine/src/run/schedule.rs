@@ -37,9 +37,11 @@
 //! and ends with the first successful reply. A client has one open operation at a time. If it requests another one, it
 //! gives up on the first and continues as a new process.
 
+mod recorded;
+
 use crate::faults::crash_point::CrashPoint;
 use crate::observe::trace::MessageName;
-pub use crate::run::recorded::{lines_of_steps, of_recording};
+pub use crate::run::schedule::recorded::{lines_of_steps, of_recording};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
 use std::fmt;

@@ -1,5 +1,7 @@
 //! Runs a schedule. Only the events in its lines occur.
 
+mod transport;
+
 use crate::clients::scripted::PlayedClients;
 use crate::cluster::clocks::Clock;
 use crate::cluster::nodes::Nodes;
@@ -12,7 +14,7 @@ use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, Summary, Unplayable};
 use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
-use crate::run::scripted_transport::ScriptedTransport;
+use crate::run::scripted::transport::ScriptedTransport;
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Choices, NodeId, external};
 use splitbrain_core::spec::pattern::Pattern;

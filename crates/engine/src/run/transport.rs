@@ -1,5 +1,11 @@
 //! The transport of a timed run. Messages, timers, syncs and replies become events in one queue.
 
+mod client_links;
+mod forwarding;
+mod packets;
+mod streams;
+mod syncs;
+
 use crate::clients::operations::ReplyId;
 use crate::cluster::clocks::Wrong;
 use crate::cluster::disk::Loss;
@@ -20,13 +26,13 @@ use crate::observe::liveness::{LivenessMonitor, Moment};
 use crate::observe::measures::{Doubts, Measures};
 use crate::observe::trace::Sent;
 use crate::overrides::{Draw, Draws};
-use crate::run::crashes::Outage;
 use crate::run::event::{Event, PendingCrash};
-use crate::run::forwarding::Forwarding;
+use crate::run::faults::crashes::Outage;
 use crate::run::queue::{Key, Queue};
 use crate::run::setup::{Delivery, Setup};
-use crate::run::streams::Streams;
-use crate::run::syncs::Blocked;
+use crate::run::transport::forwarding::Forwarding;
+use crate::run::transport::streams::Streams;
+use crate::run::transport::syncs::Blocked;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
 use splitbrain_core::spec::family::Leadership;
@@ -36,25 +42,25 @@ use std::fmt::Debug;
 pub(crate) struct TimedTransport {
     pub queue: Queue<Event>,
     pub network: Network,
-    pub(super) requests: Links,
-    pub(super) replies: Links,
-    pub(super) streams: Streams,
-    pub(super) forwarding: Option<Forwarding>,
+    requests: Links,
+    replies: Links,
+    pub streams: Streams,
+    forwarding: Option<Forwarding>,
     /// Whether all clients have the same links, on which each request and reply is one message.
-    pub(super) are_clients_alike: bool,
+    are_clients_alike: bool,
     /// Otherwise, the number of replies from each node to each client.
-    pub(super) reply_counts: Lookup<(NodeId, ClientId), u64>,
+    reply_counts: Lookup<(NodeId, ClientId), u64>,
     pub client_cuts: ClientCuts,
     pub client_zones: Vec<ClientZone>,
     /// The requests whose results nodes have sent, in this order.
     pub answered: Vec<RequestId>,
     /// The sequence number of the last request of each client.
-    pub(super) made: Vec<u32>,
+    made: Vec<u32>,
     pub timers: Vec<Timers>,
     timer_seed: TimerSeed,
-    pub(super) sync: Span,
-    pub(super) measured_sync: Option<latency::Draw>,
-    pub(super) disks: Vec<Stream>,
+    sync: Span,
+    measured_sync: Option<latency::Draw>,
+    disks: Vec<Stream>,
     /// The draws about timers, syncs, requests and replies.
     pub draws: Draws,
     /// The term in which each node leads, according to emitted facts, or 0 if it does not lead.
@@ -87,9 +93,9 @@ pub(crate) struct TimedTransport {
     pub holds: Holds<Event>,
     pub active_faults: ActiveFaults,
     pub clocks: Vec<Wrong>,
-    pub(super) blocked: Vec<Option<Blocked>>,
+    blocked: Vec<Option<Blocked>>,
     /// For each node, the occurrence that caused the last false sync of its disk.
-    pub(super) lying_syncs: Vec<Option<usize>>,
+    lying_syncs: Vec<Option<usize>>,
 }
 
 impl TimedTransport {

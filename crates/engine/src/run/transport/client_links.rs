@@ -6,8 +6,8 @@ use crate::network::links::Fate;
 use crate::network::model::LinkModel;
 use crate::overrides::End;
 use crate::run::event::Event;
-use crate::run::streams::REQUEST_SIZE;
 use crate::run::transport::TimedTransport;
+use crate::run::transport::streams::REQUEST_SIZE;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
 
 impl TimedTransport {

@@ -5,8 +5,8 @@ use crate::network::connection::{Connection, Segment, State};
 use crate::overrides::End;
 use crate::run::event::Event;
 use crate::run::queue::Key;
-use crate::run::streams::{Packet, Stream};
 use crate::run::timed::TimedRun;
+use crate::run::transport::streams::{Packet, Stream};
 use splitbrain_core::node::{Nanos, Outcome};
 use splitbrain_tcp::{ACK_DELAY, Block, MSS};
 
@@ -157,7 +157,7 @@ impl TimedRun<'_> {
     }
 
     /// Ends the backoff of all connections, because the faults are over. Closes those that only one end knows.
-    pub(super) fn heal_connections(&mut self) {
+    pub fn heal_connections(&mut self) {
         for number in 0..self.transport.streams.all.len() as u32 {
             let Stream { connection, last_arrivals, .. } = &mut self.transport.streams.all[number as usize];
             // A packet that a fault has delayed no longer holds up the others.
@@ -173,7 +173,7 @@ impl TimedRun<'_> {
     }
 
     /// Returns when the connections on intact links will have sent what has piled up, if no further packet is lost.
-    pub(super) fn connections_recover_at(&self) -> Nanos {
+    pub fn connections_recover_at(&self) -> Nanos {
         let network = &self.transport.network;
         let is_intact = |stream: &&Stream| match (stream.from, stream.to) {
             (End::Node(from), End::Node(to)) => {
@@ -194,7 +194,7 @@ impl TimedRun<'_> {
     }
 
     /// Returns the numbers for the report.
-    pub(super) fn counts_of_packets(&self) -> Vec<(&'static str, u64)> {
+    pub fn counts_of_packets(&self) -> Vec<(&'static str, u64)> {
         let counts = &self.transport.streams.counts;
         let all = [
             ("packets", counts.sent),

@@ -4,9 +4,9 @@ use crate::clients::operations::{OpId, ReplyId};
 use crate::network::links::Links;
 use crate::overrides::End;
 use crate::run::event::Event;
-use crate::run::streams::REQUEST_SIZE;
 use crate::run::timed::TimedRun;
 use crate::run::transport::TimedTransport;
+use crate::run::transport::streams::REQUEST_SIZE;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, Purpose, RequestId};
 
@@ -72,12 +72,12 @@ impl TimedTransport {
     }
 
     /// Returns the node that has forwarded a request to `node`.
-    pub(super) fn proxy_of(&self, request: RequestId, node: NodeId) -> Option<NodeId> {
+    pub fn proxy_of(&self, request: RequestId, node: NodeId) -> Option<NodeId> {
         Some(self.forwarding.as_ref()?.proxies.get(&(request, node))?.node)
     }
 
     /// Does the same for a reply that has reached its client.
-    pub(super) fn take_proxy(&mut self, request: RequestId, node: NodeId) -> Option<NodeId> {
+    pub fn take_proxy(&mut self, request: RequestId, node: NodeId) -> Option<NodeId> {
         Some(self.forwarding.as_mut()?.proxies.remove(&(request, node))?.node)
     }
 

@@ -1,6 +1,8 @@
 //! What the engine does only for machines with programs: it passes on faults as orders, grants quiet periods, and lets
 //! clients wait for long requests.
 
+mod failpoints;
+
 use crate::faults::plan::{NodeFault, Window};
 use crate::run::event::Event;
 use crate::run::timed::TimedRun;

@@ -18,7 +18,7 @@ pub(crate) struct Outage {
 
 impl TimedTransport {
     /// Lets a crash keep a node down from now on. Returns whether that makes the outage longer.
-    pub(super) fn keep_down(&mut self, now: Nanos, node: NodeId, boot: u32, crash: PendingCrash) -> bool {
+    pub fn keep_down(&mut self, now: Nanos, node: NodeId, boot: u32, crash: PendingCrash) -> bool {
         let outage = &mut self.outages[node.index()];
         outage.again = outage.again.or(crash.again.map(|_| crash));
 

@@ -376,7 +376,7 @@ impl TimedTransport {
     }
 
     /// Notes whether an outage that hits a node spares its machine. `is_up` says that it has no other outage.
-    pub(super) fn expect_outage(&mut self, node: NodeId, is_kill: bool, is_up: bool) {
+    pub fn expect_outage(&mut self, node: NodeId, is_kill: bool, is_up: bool) {
         if let Some(host) = self.streams.hosts.get_mut(node.index()) {
             host.is_killed = is_kill && (is_up || host.is_killed);
         }
