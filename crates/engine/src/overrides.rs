@@ -257,9 +257,9 @@ impl Draws {
     }
 
     /// Returns the interval from which the length of a timer is drawn: the one that the node asks for, or only the new
-    /// length. `of` contains the node, the name of the timer, and how often it has been set.
-    pub fn timer(&mut self, now: Nanos, of: (NodeId, &str, u64), after: Span, drawn: Nanos) -> Span {
-        let (node, name, number) = (of.0, timer_name(of.1), of.2);
+    /// length. `number` says how often the node has set the timer with this name.
+    pub fn timer(&mut self, now: Nanos, node: NodeId, name: &str, number: u64, after: Span, drawn: Nanos) -> Span {
+        let name = timer_name(name);
         let new = self.change(|draw| match draw {
             Draw::Timer { node: of, timer, number: place, lasts }
                 if (*of, *place) == (node, number) && timer_name(timer) == name && after.contains(*lasts) =>
@@ -275,7 +275,7 @@ impl Draws {
     }
 
     /// Returns the duration of a sync, which would be `lasts` without a change.
-    pub fn sync(&mut self, now: Nanos, (node, number): (NodeId, u64), lasts: Nanos) -> Nanos {
+    pub fn sync(&mut self, now: Nanos, node: NodeId, number: u64, lasts: Nanos) -> Nanos {
         let new = self.change(|draw| match draw {
             Draw::Sync { node: of, number: place, lasts } if (*of, *place) == (node, number) => Some(*lasts),
             _ => None,

@@ -354,7 +354,7 @@ impl Clients {
             self.disconnect(id);
             return ClientAction::Rest;
         }
-        let think = self.clients[id.index()].wait(id, 0, self.config.think, (now, &mut self.draws));
+        let think = self.clients[id.index()].wait(id, 0, self.config.think, now, &mut self.draws);
         ClientAction::BeginAt(now + think)
     }
 }

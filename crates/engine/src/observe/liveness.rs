@@ -210,7 +210,8 @@ pub(crate) struct Moment {
 impl LivenessMonitor {
     pub fn new(
         bounds: Option<LivenessBounds>,
-        (clients, deadline): (u32, Nanos),
+        clients: u32,
+        deadline: Nanos,
         names: &'static [&'static str],
         has_leaders: bool,
     ) -> Self {

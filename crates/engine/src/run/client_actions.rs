@@ -5,12 +5,11 @@ use crate::clients::timeouts::Expiry;
 use crate::clients::workload::{ClientAction, Clients};
 use crate::cluster::panics::Running;
 use crate::network::client_cuts::Direction;
-use crate::run::event::Event;
-use crate::run::queue::Key;
-use crate::run::timed::TimedRun;
+use crate::run::faults::machines;
+use crate::run::{Event, Key, World};
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
 
-impl TimedRun<'_> {
+impl World<'_> {
     /// Calls a method of the clients. It may run code of the family, which draws operations and learns from replies.
     pub fn of_clients<T>(&mut self, ask: impl FnOnce(&mut Clients) -> T) -> T {
         self.cluster.running = Running::Family;
@@ -80,14 +79,23 @@ impl TimedRun<'_> {
 
             self.cluster.running = Running::Family;
             let is_up = |node: NodeId| self.cluster.slots.get(node.index()).is_some_and(|slot| slot.is_up);
-            if self.first_fault.is_some() && self.clients.operations.is_dead_end(reply, &is_up) {
+            if self.agenda.first_applied().is_some() && self.clients.operations.is_dead_end(reply, &is_up) {
                 self.clients.dead_end = Some(reply);
             }
         }
 
-        let action = self.of_clients(|clients| clients.answered(request, asked, (from, number), outcome, now));
+        let action = self.of_clients(|clients| clients.answered(request, asked, from, number, outcome, now));
         self.note_ended();
         self.perform(request.client, action);
+    }
+
+    /// Adds the result of a guest to the story, because it may come from another node than the one that was asked.
+    #[cold]
+    fn narrate_result(&mut self, guest: ClientId, from: NodeId, reply: ReplyId) {
+        if self.clients.attempt(guest).is_some() {
+            let result = self.of_clients(|clients| clients.operations.reply_text(reply));
+            self.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{from} answers {guest}: {result}")));
+        }
     }
 
     /// Performs an action for a client.
@@ -97,6 +105,7 @@ impl TimedRun<'_> {
                 recording.add(self.cluster.now, self.cluster.steps, None, what);
             }
         }
+
         match action {
             ClientAction::Rest => {}
             ClientAction::BeginAt(at) => {
@@ -133,7 +142,9 @@ impl TimedRun<'_> {
             Expiry::Later(at, sequence) => {
                 self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client });
             }
-            Expiry::For(request, attempt) if self.is_still_served(request) => self.start_timeout(request, attempt),
+            Expiry::For(request, attempt) if machines::is_still_serving(self, request) => {
+                self.start_timeout(request, attempt)
+            }
             Expiry::For(request, attempt) => {
                 let action = self.of_clients(|clients| clients.timed_out(request, attempt, key.time()));
                 self.note_ended();

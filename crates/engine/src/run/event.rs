@@ -47,9 +47,9 @@ pub(crate) enum Event {
         number: u64,
         outcome: Outcome<ReplyId>,
     },
-    /// A packet of TCP arrives. `place` is its index in the list of packets.
+    /// A packet of TCP arrives. `index` refers to the list of packets.
     Packet {
-        place: u32,
+        index: u32,
     },
     /// A timer of a TCP connection may have expired.
     StreamTimer {
@@ -71,43 +71,32 @@ pub(crate) enum Event {
     /// An operation of an open workload arrives.
     #[default]
     Arrival,
-    /// The next fault that was planned before the run starts. `planned` is its index in the plan.
-    Ahead {
-        planned: usize,
-    },
-    /// A planned fault starts.
-    Fault {
-        planned: usize,
-    },
-    /// A node of a swizzle is isolated or reconnected.
-    Swizzle {
-        planned: usize,
-        node: NodeId,
-        gone: bool,
-    },
-    /// A clock that jumps back and forth makes its next jump.
-    Strobe {
-        planned: usize,
-    },
-    /// A program has asked for a time without faults.
-    Quiet {
-        until: Nanos,
-    },
-    /// A program has reached a failpoint.
-    Struck,
-    /// A fault ends.
-    End {
-        planned: usize,
-    },
     /// A node that was paused, or is slow, handles the next event in its inbox.
     PollInbox {
         node: NodeId,
     },
+    Fault(FaultEvent),
+}
+
+/// An event that starts, changes or ends a fault. `planned` is the index of an occurrence in the agenda.
+#[derive(Clone, Copy)]
+pub(crate) enum FaultEvent {
+    /// The next fault that was planned before the run starts.
+    Ahead { planned: usize },
+    /// A planned fault starts.
+    Begin { planned: usize },
+    /// A node of a swizzle is isolated or reconnected.
+    Swizzle { planned: usize, node: NodeId, gone: bool },
+    /// A clock that jumps back and forth makes its next jump.
+    Strobe { planned: usize },
+    /// A program has asked for a time without faults.
+    Quiet { until: Nanos },
+    /// A program has reached a failpoint.
+    Struck,
+    /// A fault ends.
+    End { planned: usize },
     /// A crash of a node ends.
-    Restart {
-        node: NodeId,
-        boot: u32,
-    },
+    Restart { node: NodeId, boot: u32 },
 }
 
 /// A crash that a node will suffer or has suffered.

@@ -5,9 +5,7 @@
 //! `network.processing`, every node is slow for messages.
 
 use crate::cluster::nodes::Envelope;
-use crate::run::event::Event;
-use crate::run::queue::Key;
-use crate::run::timed::TimedRun;
+use crate::run::{Event, Key, TimedRun, World};
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Revision, Span, Stream};
 use std::collections::VecDeque;
 
@@ -76,37 +74,59 @@ impl Inboxes {
 }
 
 impl TimedRun<'_> {
+    /// Handles an event, or puts it into the inbox of a paused or busy node.
+    #[inline(never)]
+    pub fn handle_or_enqueue(&mut self, key: Key, event: Event) {
+        let world = &mut self.world;
+        let Some(node) = world.receiver(&event) else { return self.dispatch_slow(key, event) };
+        let now = world.cluster.now;
+        if let Event::Timer { timer, .. } = &event
+            && !world.transport.is_due(node, *timer, key, now)
+        {
+            // The node has set the timer to a later time, so its event must not take this place in the inbox.
+            return self.dispatch_slow(key, event);
+        }
+
+        let paused = world.transport.active_faults.paused(node);
+        let slow = world.transport.active_faults.slow(node).map(|(by, _)| by);
+        let takes_time = slow.is_some() && !world.inboxes.rests_after_steps || world.processing(&event).is_some();
+        let inbox = &mut world.inboxes.nodes[node.index()];
+        if paused.is_none() && !takes_time && !inbox.is_occupied(now) {
+            self.dispatch_slow(key, event);
+            return self.world.rest(node);
+        }
+
+        inbox.waiting.push_back((key, event));
+        if let Some(by) = paused.or(slow) {
+            world.transport.effective.push(by);
+        }
+        world.schedule_poll(node);
+        world.inboxes.review(node, now);
+    }
+
+    /// Handles the event that has waited longest.
+    pub fn poll_inbox(&mut self, node: NodeId) {
+        let inbox = &mut self.world.inboxes.nodes[node.index()];
+        debug_assert!(inbox.poll_scheduled, "only one poll of an inbox is queued at a time");
+        inbox.poll_scheduled = false;
+
+        // A pause may have begun since the poll was queued. Its end queues the next poll.
+        if self.world.transport.active_faults.paused(node).is_none() || !self.world.cluster.is_up(node) {
+            if let Some((key, event)) = self.world.inboxes.nodes[node.index()].waiting.pop_front() {
+                self.dispatch_slow(key, event);
+            }
+            self.world.rest(node);
+            self.world.schedule_poll(node);
+        }
+        self.world.inboxes.review(node, self.world.cluster.now);
+    }
+}
+
+impl World<'_> {
     /// Returns whether no node is paused, slow or busy, so that events can be handled immediately.
     #[inline]
     pub fn all_idle(&self) -> bool {
         self.inboxes.occupied.is_empty() && !self.transport.active_faults.delay_steps()
-    }
-
-    /// Handles an event, or puts it into the inbox of a paused or busy node.
-    #[inline(never)]
-    pub fn handle_or_enqueue(&mut self, key: Key, event: Event) {
-        let Some(node) = self.receiver(&event) else { return self.take_place(key, event) };
-        let now = self.cluster.now;
-        if let Event::Timer { timer, .. } = &event
-            && !self.transport.is_due(node, *timer, key, now)
-        {
-            // The node has set the timer to a later time, so its event must not take this place in the inbox.
-            return self.take_place(key, event);
-        }
-        let paused = self.transport.active_faults.paused(node);
-        let slow = self.transport.active_faults.slow(node).map(|(by, _)| by);
-        let takes_time = slow.is_some() && !self.inboxes.rests_after_steps || self.processing(&event).is_some();
-        let inbox = &mut self.inboxes.nodes[node.index()];
-        if paused.is_none() && !takes_time && !inbox.is_occupied(now) {
-            self.take_place(key, event);
-            return self.rest(node);
-        }
-        inbox.waiting.push_back((key, event));
-        if let Some(by) = paused.or(slow) {
-            self.transport.effective.push(by);
-        }
-        self.schedule_poll(node);
-        self.inboxes.review(node, now);
     }
 
     /// Returns the node that must handle an event. Returns `None` if the event does not need a running node.
@@ -129,15 +149,8 @@ impl TimedRun<'_> {
             | Event::Wake { .. }
             | Event::Begin { .. }
             | Event::Arrival
-            | Event::Ahead { .. }
-            | Event::Fault { .. }
-            | Event::Swizzle { .. }
-            | Event::Strobe { .. }
-            | Event::End { .. }
-            | Event::Quiet { .. }
-            | Event::Struck
             | Event::PollInbox { .. }
-            | Event::Restart { .. } => return None,
+            | Event::Fault(_) => return None,
         };
         self.cluster.is_up(node).then_some(node)
     }
@@ -181,19 +194,6 @@ impl TimedRun<'_> {
         let free_at = self.cluster.now.max(inbox.busy_until);
         let takes = if is_up && !self.inboxes.rests_after_steps { self.step_time(node) } else { Nanos::ZERO };
         self.transport.queue.push(free_at + takes, Event::PollInbox { node });
-    }
-
-    /// Handles the event that has waited longest.
-    pub fn poll_inbox(&mut self, node: NodeId) {
-        self.inboxes.nodes[node.index()].poll_scheduled = false;
-        if self.transport.active_faults.paused(node).is_none() || !self.cluster.is_up(node) {
-            if let Some((key, event)) = self.inboxes.nodes[node.index()].waiting.pop_front() {
-                self.take_place(key, event);
-            }
-            self.rest(node);
-            self.schedule_poll(node);
-        }
-        self.inboxes.review(node, self.cluster.now);
     }
 
     /// Continues with the inbox of a node that has resumed or crashed. Events for a crashed node are lost.

@@ -5,11 +5,11 @@
 //! a node keeps itself busy, which is a violation. Otherwise, messages or requests circulate on links without latency.
 //! This may not be the fault of the nodes, so the run is undecided.
 
-use crate::cluster::nodes::Envelope;
+use crate::cluster::nodes::{Envelope, Nodes};
 use crate::observe::summary::Ending;
-use crate::run::event::Event;
-use crate::run::timed::TimedRun;
+use crate::run::{Event, TimedRun};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use std::fmt::Debug;
 
 /// The state at the last check.
 #[derive(Clone, Copy, Debug, Default)]
@@ -41,16 +41,18 @@ enum Busy {
 impl TimedRun<'_> {
     /// Checks whether time advances. Returns the ending of the run if it does not.
     pub fn check_time_advances(&mut self, end: Nanos) -> Option<Ending> {
-        let (now, nodes) = (self.cluster.now, u64::from(self.setup.nodes));
-        let done = self.clients.count.done;
+        let (now, nodes) = (self.world.cluster.now, u64::from(self.world.setup.nodes));
+        let done = self.world.clients.count.done;
         if self.livelock.at != now || self.livelock.done != done {
-            self.livelock = LivelockWatch { at: now, before: self.events, done };
+            self.livelock = LivelockWatch { at: now, before: self.limits.events(), done };
             return None;
         }
-        let at_once = self.events - self.livelock.before;
+
+        let at_once = self.limits.events() - self.livelock.before;
         if at_once < AT_ONCE_MAX.max(nodes.saturating_mul(nodes).saturating_mul(16)) {
             return None;
         }
+
         let busy = self.watch(end)?;
         let words: Vec<String> = busy.iter().map(|(busy, (count, what))| words(*busy, *count, what)).collect();
         let says = format!("time does not advance beyond {now}, after {at_once} events; of the last {WATCHED}");
@@ -58,8 +60,8 @@ impl TimedRun<'_> {
         match busy.keys().next() {
             Some(Busy::Timer(node) | Busy::Sync(node)) if by_itself => {
                 let evidence = format!("{node} keeps itself busy: {says}: {}", words.join(", "));
-                self.cluster.judge.stands_still(self.cluster.context(*node), evidence);
-                self.ending_so_far()
+                self.world.cluster.judge.stands_still(self.world.cluster.context(*node), evidence);
+                self.world.ending_so_far()
             }
             Some(_) | None => {
                 let why = format!("given up: {says}: {}; see `network.latency`", words.join(", "));
@@ -72,14 +74,14 @@ impl TimedRun<'_> {
     fn watch(&mut self, end: Nanos) -> Option<SortedMap<Busy, (u64, String)>> {
         let mut busy: SortedMap<Busy, (u64, String)> = SortedMap::new();
         for _ in 0..WATCHED {
-            let (key, event) = self.transport.queue.pop_before(end)?;
-            let time_passes = key.time() > self.cluster.now;
-            if let Some((kind, what)) = kind_of(&event, self) {
+            let (key, event) = self.world.transport.queue.pop_before(end)?;
+            let time_passes = key.time() > self.world.cluster.now;
+            if let Some((kind, what)) = kind_of(&event, &*self.world.nodes) {
                 let (count, example) = busy.entry(kind).or_default();
                 (*count, *example) = (*count + 1, what);
             }
-            self.advance_slowly(key);
-            if time_passes || self.cluster.judge.violation.is_some() {
+            self.advance_slow(key);
+            if time_passes || self.world.cluster.judge.violation.is_some() {
                 return None;
             }
         }
@@ -87,12 +89,12 @@ impl TimedRun<'_> {
     }
 }
 
-fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
+fn kind_of(event: &Event, nodes: &dyn Nodes) -> Option<(Busy, String)> {
     Some(match event {
-        Event::Timer { node, timer } => (Busy::Timer(*node), format!("{:?}", run.nodes.timer(*node, *timer)?)),
+        Event::Timer { node, timer } => (Busy::Timer(*node), format!("{:?}", nodes.timer(*node, *timer)?)),
         Event::Synced { node, .. } => (Busy::Sync(*node), String::new()),
         Event::Deliver(Envelope { to, message, .. }) => {
-            let text = format!("{:?}", run.nodes.message(*message));
+            let text = format!("{:?}", nodes.message(*message));
             (Busy::Message(*to), crate::observe::trace::kind_of(&text).to_owned())
         }
         Event::Request { .. }
@@ -105,16 +107,7 @@ fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
         | Event::Arrival => (Busy::Client, String::new()),
         // A packet can bring a message, so it is no sign of a node that keeps itself busy.
         Event::Packet { .. } => (Busy::Client, String::new()),
-        Event::PollInbox { .. }
-        | Event::StreamTimer { .. }
-        | Event::Ahead { .. }
-        | Event::Fault { .. }
-        | Event::Swizzle { .. }
-        | Event::Strobe { .. }
-        | Event::End { .. }
-        | Event::Quiet { .. }
-        | Event::Struck
-        | Event::Restart { .. } => return None,
+        Event::PollInbox { .. } | Event::StreamTimer { .. } | Event::Fault(_) => return None,
     })
 }
 

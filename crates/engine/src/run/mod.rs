@@ -1,4 +1,13 @@
 //! The execution of a run from its first event to its result, on simulated time or by a schedule.
+//!
+//! | module | job |
+//! |---|---|
+//! | `timed`, `event_loop` | the parts of a timed run; the loop that hands each event to one of them |
+//! | `world` | the simulated system, with `client_actions`, `inbox`, `stability` and `transport` |
+//! | `faults` | the agenda of the faults, and their effects on the world |
+//! | `phases` | recovery, read-back and the outcome |
+//! | `limits`, `livelock`, `interrupt` | the reasons to give up a run |
+//! | `schedule`, `scripted`, `subset` | the format of schedules; playing one; playing a part of one |
 
 mod client_actions;
 mod event;
@@ -6,6 +15,7 @@ mod event_loop;
 mod faults;
 mod inbox;
 pub mod interrupt;
+mod limits;
 mod livelock;
 mod phases;
 pub(crate) mod queue;
@@ -16,3 +26,7 @@ mod stability;
 pub mod subset;
 pub mod timed;
 mod transport;
+mod world;
+
+pub(crate) use event::{Event, FaultEvent, PendingCrash};
+pub(crate) use {queue::Key, setup::Setup, timed::TimedRun, transport::TimedTransport, world::World};

@@ -18,7 +18,7 @@ use std::collections::BinaryHeap;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Key(u128);
 
-const PLACE_BITS: u32 = 24;
+const INDEX_BITS: u32 = 24;
 const SEQUENCE_BITS: u32 = 40;
 
 impl Key {
@@ -26,9 +26,9 @@ impl Key {
     const NONE: Key = Key(u128::MAX);
 
     #[inline]
-    fn new(at: Nanos, sequence: u64, place: u32) -> Self {
+    fn new(at: Nanos, sequence: u64, index: u32) -> Self {
         assert!(sequence < 1 << SEQUENCE_BITS, "more than 2^40 events in one run");
-        Key(u128::from(at.0) << 64 | u128::from(sequence << PLACE_BITS | u64::from(place)))
+        Key(u128::from(at.0) << 64 | u128::from(sequence << INDEX_BITS | u64::from(index)))
     }
 
     /// Returns the time of the event.
@@ -39,12 +39,12 @@ impl Key {
 
     /// Returns the sequence number, which determines the order of events at the same time.
     pub fn sequence(self) -> u64 {
-        self.0 as u64 >> PLACE_BITS
+        self.0 as u64 >> INDEX_BITS
     }
 
     #[inline]
-    fn place(self) -> usize {
-        (self.0 as u64 & ((1 << PLACE_BITS) - 1)) as usize
+    fn index(self) -> usize {
+        (self.0 as u64 & ((1 << INDEX_BITS) - 1)) as usize
     }
 
     /// Returns the number of the key's group of slots, counted from time 0.
@@ -100,8 +100,8 @@ impl Wheel {
     }
 
     #[inline(always)]
-    fn prepend(&mut self, slot: usize, place: u32) {
-        self.heads[slot] = place;
+    fn prepend(&mut self, slot: usize, index: u32) {
+        self.heads[slot] = index;
         self.slots[slot / GROUP] |= 1 << (slot % GROUP);
         self.groups |= 1 << (slot / GROUP);
     }
@@ -167,15 +167,15 @@ impl<E: Copy + Default> Queue<E> {
     #[inline(always)]
     pub fn push_as(&mut self, at: Nanos, sequence: u64, event: E) -> Key {
         let key = self.add(at, sequence);
-        self.slab[key.place()].event = event;
+        self.slab[key.index()].event = event;
         key
     }
 
-    /// Does the same as [`Queue::push`] without a call, for the path that most messages take.
+    /// Queues an event. This is an inlined [`Queue::push`], for the path that most messages take.
     #[inline(always)]
     pub fn push_inline(&mut self, at: Nanos, event: E) -> Key {
         let sequence = self.next_sequence();
-        self.link(at, sequence, |place| *place = event)
+        self.link(at, sequence, |stored| *stored = event)
     }
 
     /// Each call in here comes last and returns the key, so this function need not save any registers.
@@ -200,12 +200,12 @@ impl<E: Copy + Default> Queue<E> {
         if self.free == END {
             self.grow();
         }
-        let place = self.free;
-        let key = Key::new(at, sequence, place);
+        let index = self.free;
+        let key = Key::new(at, sequence, index);
         let slot = (at.0 >> SLOT_BITS) as usize % SLOTS;
         let head = self.wheel.heads[slot];
 
-        let entry = &mut self.slab[place as usize];
+        let entry = &mut self.slab[index as usize];
         self.free = std::mem::replace(&mut entry.next, head);
         entry.key = key;
         fill(&mut entry.event);
@@ -214,7 +214,7 @@ impl<E: Copy + Default> Queue<E> {
         if key.group().wrapping_sub(self.wheel.start) >= GROUP as u64 {
             self.push_far(key, CROWDED_FAR)
         } else if key < self.slab[head as usize].key {
-            self.wheel.prepend(slot, place);
+            self.wheel.prepend(slot, index);
             key
         } else {
             self.insert_behind(head, key)
@@ -227,8 +227,8 @@ impl<E: Copy + Default> Queue<E> {
         for _ in 0..if self.len > CROWDED { 0 } else { PASSES_MAX } {
             let next = self.slab[earlier as usize].next;
             if key < self.slab[next as usize].key {
-                self.slab[earlier as usize].next = key.place() as u32;
-                self.slab[key.place()].next = next;
+                self.slab[earlier as usize].next = key.index() as u32;
+                self.slab[key.index()].next = next;
                 return key;
             }
             earlier = next;
@@ -255,7 +255,7 @@ impl<E: Copy + Default> Queue<E> {
 
     #[cold]
     fn grow(&mut self) {
-        assert!(self.slab.len() < 1 << PLACE_BITS, "more than 2^{PLACE_BITS} events are pending");
+        assert!(self.slab.len() < 1 << INDEX_BITS, "more than 2^{INDEX_BITS} events are pending");
         self.free = self.slab.len() as u32;
         self.slab.push(Entry { key: Key::NONE, next: END, event: E::default() });
     }
@@ -273,15 +273,15 @@ impl<E: Copy + Default> Queue<E> {
     /// Returns the event of a key that was just removed. The next push overwrites it.
     #[inline(always)]
     pub fn event(&self, key: Key) -> &E {
-        &self.slab[key.place()].event
+        &self.slab[key.index()].event
     }
 
     /// Removes the next event if it is due before `end`, and returns only its key. That saves a copy.
     #[inline(always)]
     pub fn pop_key_before(&mut self, end: Nanos) -> Option<Key> {
         let slot = self.wheel.first_slot();
-        let place = self.wheel.heads[slot];
-        let entry = &mut self.slab[place as usize];
+        let index = self.wheel.heads[slot];
+        let entry = &mut self.slab[index as usize];
         let key = entry.key;
         if self.first_far < key {
             return self.pop_far(end);
@@ -293,7 +293,7 @@ impl<E: Copy + Default> Queue<E> {
 
         self.wheel.remove_head(slot, std::mem::replace(&mut entry.next, self.free));
         self.wheel.start = key.group();
-        self.free = place;
+        self.free = index;
         self.len = self.len.wrapping_sub(1);
         Some(key)
     }
@@ -302,7 +302,7 @@ impl<E: Copy + Default> Queue<E> {
     fn pop_far(&mut self, end: Nanos) -> Option<Key> {
         let key = Some(self.first_far).filter(|key| key.time() < end)?;
         self.far.pop();
-        let is_crowd = key.place() == END as usize;
+        let is_crowd = key.index() == END as usize;
         if is_crowd {
             let crowd = self.crowds.remove(&(key.time().0 >> SLOT_BITS)).expect("the heap has one key for each crowd");
             self.far.extend(crowd.into_iter().map(Reverse));
@@ -314,7 +314,7 @@ impl<E: Copy + Default> Queue<E> {
 
         // The wheel must not turn back for an event that was queued for the past.
         self.wheel.start = self.wheel.start.max(key.group());
-        self.slab[key.place()].next = std::mem::replace(&mut self.free, key.place() as u32);
+        self.slab[key.index()].next = std::mem::replace(&mut self.free, key.index() as u32);
         self.len -= 1;
         Some(key)
     }

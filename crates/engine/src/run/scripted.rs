@@ -149,8 +149,8 @@ impl ScriptedRun {
 
     pub fn play_all(&mut self, script: &Script<AnyOp>) -> Result<(), Unplayable> {
         let ahead = script.choices_ahead();
-        for (place, line) in script.lines.iter().take(ahead).enumerate() {
-            self.play_line(line).map_err(|why| at_line(place, line, &why))?;
+        for (index, line) in script.lines.iter().take(ahead).enumerate() {
+            self.play_line(line).map_err(|why| at_line(index, line, &why))?;
         }
         for id in NodeId::all(script.nodes) {
             self.nodes.start(id, &mut self.cluster, &mut self.transport);
@@ -160,15 +160,15 @@ impl ScriptedRun {
             return Err(at_line(last, &script.lines[last], &why));
         }
         self.cluster.judge.watches.all_started();
-        for (place, line) in script.lines.iter().enumerate().skip(ahead) {
+        for (index, line) in script.lines.iter().enumerate().skip(ahead) {
             if self.cluster.judge.violation.is_some() || self.cluster.stops_before(line.at) {
                 return Ok(());
             }
             if let Some(origins) = &mut self.transport.origins {
-                origins.begin_step(place + 1);
+                origins.begin_step(index + 1);
             }
             let played = self.play_line(line).and_then(|()| self.choices_fit());
-            played.map_err(|why| at_line(place, line, &why))?;
+            played.map_err(|why| at_line(index, line, &why))?;
         }
         Ok(())
     }
@@ -397,6 +397,6 @@ impl ScriptedRun {
     }
 }
 
-fn at_line(place: usize, line: &Line<AnyOp>, why: &str) -> Unplayable {
-    Unplayable { place, why: format!("`{line}`: {why}") }
+fn at_line(index: usize, line: &Line<AnyOp>, why: &str) -> Unplayable {
+    Unplayable { place: index, why: format!("`{line}`: {why}") }
 }

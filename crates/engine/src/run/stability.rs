@@ -2,8 +2,7 @@
 
 use crate::network::state::Network;
 use crate::observe::liveness::{Moment, StablePeriod};
-use crate::run::event::Event;
-use crate::run::timed::TimedRun;
+use crate::run::World;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::picture::Health;
 
@@ -11,47 +10,10 @@ use splitbrain_core::spec::picture::Health;
 /// long in larger clusters.
 const NODES_MAX: usize = 64;
 
-impl TimedRun<'_> {
+impl World<'_> {
     /// Returns the time and the circumstances for a liveness check.
-    pub fn moment(&self) -> Moment {
+    fn moment(&self) -> Moment {
         Moment { now: self.cluster.now, step: self.cluster.steps, led: self.transport.led() }
-    }
-
-    /// Handles an event that starts, changes or ends a fault.
-    pub fn disturb(&mut self, event: Event) {
-        self.transport.disturbed = true;
-        match event {
-            Event::Ahead { planned } => {
-                self.queue_next_fault();
-                self.inject(planned);
-            }
-            Event::Fault { planned } => self.inject(planned),
-            Event::Struck => self.carry_out_strikes(),
-            Event::Strobe { planned } => self.strobe(planned),
-            Event::Swizzle { planned, node, gone } if !self.is_settling() => self.swizzled(planned, node, gone),
-            Event::Quiet { until } if !self.is_settling() => self.begin_quiet_period(until),
-            Event::End { planned } if !self.is_settling() => self.end(planned),
-            Event::Restart { node, boot } if !self.is_settling() && boot == self.cluster.boot(node) => {
-                self.on_crash_ended(node);
-            }
-            // After the end of the faults, the remaining faults belong to nodes that do not heal.
-            Event::Swizzle { .. } | Event::End { .. } | Event::Quiet { .. } | Event::Restart { .. } => {}
-            // Not a fault.
-            Event::Deliver(_)
-            | Event::Timer { .. }
-            | Event::Synced { .. }
-            | Event::Request { .. }
-            | Event::Answer { .. }
-            | Event::Forwarded { .. }
-            | Event::Relayed { .. }
-            | Event::Packet { .. }
-            | Event::StreamTimer { .. }
-            | Event::RequestTimeout { .. }
-            | Event::Wake { .. }
-            | Event::Begin { .. }
-            | Event::Arrival
-            | Event::PollInbox { .. } => {}
-        }
     }
 
     /// Ends the current stable period after a change of a fault, and starts a new one if possible.
@@ -63,10 +25,12 @@ impl TimedRun<'_> {
         if !self.is_held_to_bounds() {
             return;
         }
+
         self.end_stable_period();
         let now = self.cluster.now;
         let affects_any = self.transport.network.is_changed() || !self.transport.client_cuts.is_empty();
         let conditions = if affects_any { Vec::new() } else { self.conditions() };
+
         let network = &self.transport.network;
         let oracle = self.nodes.oracle();
         let suffice = |nodes: &Vec<bool>| oracle.suffice(nodes);
@@ -76,6 +40,7 @@ impl TimedRun<'_> {
             None => (around().and_then(|leader| group_around(leader, &conditions, network)).filter(suffice), true),
             group => (group, false),
         };
+
         let period = liveness.map(|nodes| {
             let backlog = self.ask_oracle(|oracle| oracle.backlog(&nodes));
             let calm = now.max(self.transport.delays_until).max(self.connections_recover_at());
@@ -118,7 +83,7 @@ impl TimedRun<'_> {
 
     /// Makes the pending checks at the end of a stable period. If the membership has changed so that the fault-free
     /// nodes are no longer sufficient, it makes none.
-    pub fn end_stable_period(&mut self) {
+    fn end_stable_period(&mut self) {
         let moment = self.moment();
         if !self.still_suffices() {
             return self.transport.liveness.begin(None, moment);
@@ -145,6 +110,7 @@ impl TimedRun<'_> {
         if !self.is_held_to_bounds() {
             return;
         }
+
         let (moment, finds) = (self.moment(), self.transport.liveness.finds());
         self.transport.liveness.ended(ended, since, moment);
         // This check is expensive, so it runs only after a failure.
@@ -160,7 +126,7 @@ impl TimedRun<'_> {
             let held = self.transport.holds.touches(id);
             let clock = self.transport.clocks[id.index()].clock;
             // After the faults, a clock may still be ahead or behind, but it runs at the true speed.
-            let is_right = clock.is_true() || (self.survivors.is_some() && clock.ppm() == 0);
+            let is_right = clock.is_true() || (self.agenda.is_closed() && clock.ppm() == 0);
             let sound = self.transport.active_faults.of(id).next().is_none() && is_right;
             self.cluster.is_up(id) && self.cluster.slots[id.index()].crash_point.is_none() && !held && sound
         };

@@ -121,7 +121,7 @@ impl AnySteps {
     /// Returns groups of steps that belong together, with the largest group first.
     pub fn groups(&self) -> Vec<Vec<usize>> {
         let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
-        for (place, unit) in self.units.iter().enumerate() {
+        for (index, unit) in self.units.iter().enumerate() {
             let names = match &self.script.lines[unit.line].what {
                 ScheduleStep::Fire(node, timer) => vec![timer.clone(), format!("{node} {timer}")],
                 ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
@@ -133,7 +133,7 @@ impl AnySteps {
                 },
             };
             for name in names {
-                groups.entry(name).or_default().push(place);
+                groups.entry(name).or_default().push(index);
             }
         }
         let mut groups: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > 1).collect();
@@ -153,12 +153,12 @@ impl AnySteps {
                 run.nodes.start(id, &mut run.cluster, &mut run.transport);
             }
             run.cluster.judge.watches.all_started();
-            for place in kept {
+            for index in kept {
                 if run.cluster.judge.violation.is_some() {
                     break;
                 }
-                if self.play_unit(&self.units[*place], run) {
-                    steps.push(*place);
+                if self.play_unit(&self.units[*index], run) {
+                    steps.push(*index);
                 }
             }
             Ok(())

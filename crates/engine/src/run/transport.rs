@@ -26,13 +26,13 @@ use crate::observe::liveness::{LivenessMonitor, Moment};
 use crate::observe::measures::{Doubts, Measures};
 use crate::observe::trace::Sent;
 use crate::overrides::{Draw, Draws};
-use crate::run::event::{Event, PendingCrash};
-use crate::run::faults::crashes::Outage;
-use crate::run::queue::{Key, Queue};
-use crate::run::setup::{Delivery, Setup};
+use crate::run::faults::Outage;
+use crate::run::queue::Queue;
+use crate::run::setup::Delivery;
 use crate::run::transport::forwarding::Forwarding;
 use crate::run::transport::streams::Streams;
 use crate::run::transport::syncs::Blocked;
+use crate::run::{Event, FaultEvent, Key, PendingCrash, Setup};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
 use splitbrain_core::spec::family::Leadership;
@@ -131,7 +131,8 @@ impl TimedTransport {
             measures: Measures::until(setup.end_of_open_load()),
             liveness: LivenessMonitor::new(
                 setup.bounds,
-                (clients, setup.workload.deadline),
+                clients,
+                setup.workload.deadline,
                 family.all_operations,
                 family.has_leaders,
             ),
@@ -170,10 +171,14 @@ impl TimedTransport {
         self.ignores_deposed_leaders && (1..self.highest).contains(&self.leads[node.index()])
     }
 
+    pub fn schedule(&mut self, at: Nanos, event: FaultEvent) {
+        self.queue.push(at, Event::Fault(event));
+    }
+
     /// Tries the faults again that wait for a leader.
     fn retry_faults(&mut self, now: Nanos) {
         for planned in std::mem::take(&mut self.awaiting_leader) {
-            self.queue.push(now, Event::Fault { planned });
+            self.schedule(now, FaultEvent::Begin { planned });
         }
     }
 
@@ -224,7 +229,7 @@ impl TimedTransport {
     #[cold]
     fn changed_length(&mut self, now: Nanos, timer: Timer, after: Span) -> (Span, Nanos) {
         let (earlier, drawn) = self.timers[timer.node.index()].next(timer, after, &self.timer_seed);
-        let after = self.draws.timer(now, (timer.node, &format!("{:?}", timer.name), earlier + 1), after, drawn);
+        let after = self.draws.timer(now, timer.node, &format!("{:?}", timer.name), earlier + 1, after, drawn);
         (after, if after.min == after.max { after.min } else { drawn })
     }
 
@@ -387,11 +392,11 @@ impl Transport for TimedTransport {
     }
 
     fn on_failpoint(&mut self, now: Nanos) {
-        self.queue.push(now, Event::Struck);
+        self.schedule(now, FaultEvent::Struck);
     }
 
     fn stop_faults(&mut self, now: Nanos, length: Nanos) {
-        self.queue.push(now, Event::Quiet { until: now + length });
+        self.schedule(now, FaultEvent::Quiet { until: now + length });
     }
 
     fn start_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32) {

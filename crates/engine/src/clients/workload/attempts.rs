@@ -85,7 +85,8 @@ impl Clients {
         &mut self,
         request: RequestId,
         from: NodeId,
-        (author, number): (NodeId, u64),
+        author: NodeId,
+        number: u64,
         outcome: Outcome<ReplyId>,
         now: Nanos,
     ) -> ClientAction {
@@ -142,7 +143,7 @@ impl Clients {
     fn back_off(&mut self, id: ClientId, now: Nanos) -> ClientAction {
         let client = &self.clients[id.index()];
         let attempts = client.open.as_ref().expect("only an open operation has attempts").attempts;
-        let pause = client.wait(id, attempts, self.config.backoff, (now, &mut self.draws));
+        let pause = client.wait(id, attempts, self.config.backoff, now, &mut self.draws);
         ClientAction::AskAt(self.in_time(id, now + pause))
     }
 }

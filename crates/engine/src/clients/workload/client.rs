@@ -113,7 +113,7 @@ impl Client {
 
     /// Returns the pause after an attempt of the latest operation. For attempt 0, returns the pause before the next
     /// operation.
-    pub(super) fn wait(&self, id: ClientId, attempt: u32, span: Span, (now, draws): (Nanos, &mut Draws)) -> Nanos {
+    pub(super) fn wait(&self, id: ClientId, attempt: u32, span: Span, now: Nanos, draws: &mut Draws) -> Nanos {
         let pause = within(self.waits.part(u64::from(self.sequence)).at(u64::from(attempt)), span);
         if draws.are_plain() {
             return pause;

@@ -16,7 +16,7 @@ const PACE: LivenessBounds = LivenessBounds {
 };
 
 fn of(bounds: LivenessBounds) -> LivenessMonitor {
-    LivenessMonitor::new(Some(bounds), (2, Nanos::from_millis(50)), &["get", "put"], true)
+    LivenessMonitor::new(Some(bounds), 2, Nanos::from_millis(50), &["get", "put"], true)
 }
 
 fn period(since: u64, nodes: &[bool]) -> Option<StablePeriod> {
@@ -100,7 +100,7 @@ fn a_client_that_was_served_waits_no_longer_than_the_protocol_takes() {
 fn what_nodes_lack_takes_time_batch_by_batch() {
     let liveness = liveness();
     assert_eq!(liveness.ready(ms(5), 9, 2), ms(5 + 1000 + 10 * (3 + 2)));
-    let without = LivenessMonitor::new(None, (1, ms(1)), &[], false);
+    let without = LivenessMonitor::new(None, 1, ms(1), &[], false);
     assert_eq!(without.ready(ms(5), 0, 0), Nanos(u64::MAX));
 }
 
@@ -179,7 +179,7 @@ fn an_undisturbed_leader_is_elected_in_time() {
     assert_eq!((found(&liveness), liveness.checked[LEADER_ELECTED]), (vec!["leader-elected"], 1));
     // Families without leaders and protocols without a recovery time do not need a leader.
     for (bounds, has_leaders) in [(PACE, false), (LivenessBounds { recovery: Nanos::ZERO, ..PACE }, true)] {
-        let mut liveness = LivenessMonitor::new(Some(bounds), (2, ms(50)), &[], has_leaders);
+        let mut liveness = LivenessMonitor::new(Some(bounds), 2, ms(50), &[], has_leaders);
         liveness.begin(period(0, &[true; 3]), at(0, None));
         liveness.end(vec![], at(5000, None));
         assert_eq!(found(&liveness), Vec::<&str>::new());

@@ -5,51 +5,59 @@
 //! other fault is active from its start to its end.
 
 use crate::faults::plan::Action;
-use crate::run::timed::TimedRun;
+use crate::run::World;
 use splitbrain_core::node::NodeId;
 
+#[derive(Default)]
+pub(crate) struct Blockade {
+    blocking: Vec<Blocking>,
+}
+
 /// An occurrence of the fault that has started and not ended.
-pub(crate) struct Blocking {
+struct Blocking {
     /// The index of the occurrence in the plan.
     planned: usize,
     /// The nodes that must be down for the occurrence to be active.
     down: Vec<NodeId>,
 }
 
-impl TimedRun<'_> {
+impl Blockade {
     /// Registers the start of an occurrence that affects these nodes.
-    pub fn blocks_from_now(&mut self, planned: usize, nodes: &[NodeId]) {
-        if self.setup.blocks != Some(self.plan[planned].fault) {
+    pub fn on_begun(&mut self, world: &mut World, planned: usize, nodes: &[NodeId]) {
+        if world.setup.blocks != Some(world.agenda[planned].fault) {
             return;
         }
-        let crashes = matches!(self.plan[planned].action, Action::Crash { .. });
+
+        // A crash without a target would be active forever, because no start ends it.
+        let crashes = matches!(world.agenda[planned].action, Action::Crash { .. });
         if crashes && nodes.is_empty() {
             return;
         }
+
         self.blocking.push(Blocking { planned, down: if crashes { nodes.to_vec() } else { Vec::new() } });
-        self.review_blockade();
+        self.review(world);
     }
 
     /// Registers the end of an occurrence.
-    pub fn blocks_no_more(&mut self, planned: usize) {
+    pub fn on_ended(&mut self, world: &mut World, planned: usize) {
         self.blocking.retain(|blocking| blocking.planned != planned);
-        self.review_blockade();
+        self.review(world);
     }
 
     /// Registers the start of a node, which ends the crashes that targeted it.
-    pub fn blocks_until_started(&mut self, node: NodeId) {
+    pub fn on_started(&mut self, world: &mut World, node: NodeId) {
         self.blocking.retain(|blocking| !blocking.down.contains(&node));
-        self.review_blockade();
+        self.review(world);
     }
 
     /// Updates the blockade after a change, such as the crash of a node.
-    pub fn review_blockade(&mut self) {
-        if self.setup.blocks.is_none() || self.is_settling() {
+    pub fn review(&self, world: &mut World) {
+        if world.setup.blocks.is_none() || world.agenda.is_closed() {
             return;
         }
-        let cluster = &self.cluster;
+        let cluster = &world.cluster;
         let in_force = |blocking: &Blocking| blocking.down.iter().all(|node| !cluster.is_up(*node));
         let in_force = self.blocking.iter().any(in_force);
-        self.clients.block(in_force, self.cluster.now);
+        world.clients.block(in_force, world.cluster.now);
     }
 }

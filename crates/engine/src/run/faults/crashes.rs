@@ -2,9 +2,8 @@
 
 use crate::faults::declared::Kind;
 use crate::faults::plan::{NodeFault, Remains, Window};
-use crate::run::event::{Event, PendingCrash};
-use crate::run::timed::TimedRun;
-use crate::run::transport::TimedTransport;
+use crate::run::faults::Injector;
+use crate::run::{FaultEvent, PendingCrash, TimedTransport, World};
 use splitbrain_core::node::{Nanos, NodeId, Revision, external};
 
 /// What keeps a node down.
@@ -30,123 +29,127 @@ impl TimedTransport {
         outage.until = outage.until.max(until);
 
         if let Window::For(_) = crash.length {
-            self.queue.push(until, Event::Restart { node, boot });
+            self.schedule(until, FaultEvent::Restart { node, boot });
         }
         is_longer
     }
 }
 
-impl TimedRun<'_> {
-    pub fn crash_target(&mut self, node: NodeId, mut crash: PendingCrash) {
-        let is_kill = matches!(self.setup.faults[self.plan[crash.by].fault].kind, Kind::Kill(_));
-        self.transport.expect_outage(node, is_kill, self.cluster.is_up(node));
-        if !self.cluster.is_up(node) {
-            return self.crash_while_down(node, crash);
+impl Injector {
+    pub fn crash_target(&mut self, world: &mut World, node: NodeId, mut crash: PendingCrash) {
+        let is_kill = matches!(world.agenda.declared(crash.by).kind, Kind::Kill(_));
+        world.transport.expect_outage(node, is_kill, world.cluster.is_up(node));
+        if !world.cluster.is_up(node) {
+            return self.crash_while_down(world, node, crash);
         }
 
         // A node waits for only one point inside a step. Whichever crash comes first takes the others along.
-        if let Some(waiting) = self.transport.pending_crashes[node.index()] {
-            if !self.faults_compose {
+        if let Some(waiting) = world.transport.pending_crashes[node.index()] {
+            if !world.faults_compose() {
                 return;
             }
             if crash.inside.is_some() {
                 return self.queued_crashes.push((node, crash));
             }
-            self.cluster.disarm_crash(node);
+            world.cluster.disarm_crash(node);
             self.queued_crashes.push((node, waiting));
         }
 
         // A stalled disk has received no part of the latest changes to a page cache. Earlier releases always lost them.
-        let is_stalled = self.transport.active_faults.no_sync_completes(node).is_some();
-        if matches!(crash.remains, Remains::Nothing) && (is_stalled || self.cluster.revision <= Revision::Fourth) {
+        let is_stalled = world.transport.active_faults.no_sync_completes(node).is_some();
+        if matches!(crash.remains, Remains::Nothing) && (is_stalled || world.cluster.revision <= Revision::Fourth) {
             crash.remains = Remains::Exactly(0);
         }
 
-        self.transport.pending_crashes[node.index()] = Some(crash);
+        world.transport.pending_crashes[node.index()] = Some(crash);
         match crash.inside {
-            Some(crash_point) => self.cluster.crash_point(node, crash_point, crash.remains, &mut *self.nodes),
-            None => self.nodes.crash(node, crash.remains, &mut self.cluster, &mut self.transport),
+            Some(crash_point) => world.cluster.crash_point(node, crash_point, crash.remains, &mut *world.nodes),
+            None => world.nodes.crash(node, crash.remains, &mut world.cluster, &mut world.transport),
         }
     }
 
     /// Handles a crash of a node that is already down. A node that had halted on a damaged disk starts with a new one.
-    fn crash_while_down(&mut self, node: NodeId, crash: PendingCrash) {
-        let had_halted = self.cluster.slots[node.index()].halted;
-        let is_changed = self.refit(node, crash.by);
+    fn crash_while_down(&mut self, world: &mut World, node: NodeId, crash: PendingCrash) {
+        let had_halted = world.cluster.slots[node.index()].halted;
+        let is_changed = self.disks.refit(world, node, crash.by);
 
-        let holds = self.faults_compose || had_halted && is_changed;
-        let is_longer = holds && self.transport.keep_down(self.cluster.now, node, self.cluster.boot(node), crash);
+        // Earlier releases ignore the crash of a node that is down, unless it refits one that has halted.
+        let holds = world.faults_compose() || had_halted && is_changed;
+        let is_longer = holds && world.transport.keep_down(world.cluster.now, node, world.cluster.boot(node), crash);
         if is_changed || is_longer && !had_halted {
-            self.transport.effective.push(crash.by);
+            world.transport.effective.push(crash.by);
         }
     }
 
     /// Forgets the crashes that wait for a step of a node.
-    pub fn disarm_crashes(&mut self, node: NodeId) {
-        self.cluster.disarm_crash(node);
-        self.transport.pending_crashes[node.index()] = None;
+    pub fn disarm_crashes(&mut self, world: &mut World, node: NodeId) {
+        world.cluster.disarm_crash(node);
+        world.transport.pending_crashes[node.index()] = None;
         self.queued_crashes.retain(|(other, _)| *other != node);
     }
 
     /// Handles the crash of a node. The events in its inbox are lost.
-    pub fn on_node_crashed(&mut self, node: NodeId, by: Option<usize>) {
+    pub fn on_node_crashed(&mut self, world: &mut World, node: NodeId, by: Option<usize>) {
         if let Some(by) = by {
-            self.refit(node, by);
+            self.disks.refit(world, node, by);
         }
         for (_, crash) in self.queued_crashes.extract_if(.., |(other, _)| *other == node).collect::<Vec<_>>() {
-            self.crash_while_down(node, crash);
+            self.crash_while_down(world, node, crash);
         }
 
-        if !self.faults_compose {
-            self.transport.active_faults.wake(node);
+        // In earlier releases, a crash ends the pauses of its node.
+        if !world.faults_compose() {
+            world.transport.active_faults.wake(node);
         }
-        self.on_resumed(node);
-        self.review_blockade();
+        world.on_resumed(node);
+        self.blockade.review(world);
     }
 
     /// Restarts a node at the end of a crash, unless another one lasts longer. Arms the second crash, if there is one.
-    pub fn on_crash_ended(&mut self, node: NodeId) {
-        let Outage { until, again } = self.transport.outages[node.index()];
-        if self.cluster.now < until || !self.can_start(node) {
+    pub fn on_crash_ended(&mut self, world: &mut World, node: NodeId) {
+        let Outage { until, again } = world.transport.outages[node.index()];
+        if world.cluster.now < until || !can_start(world, node) {
             return;
         }
 
         if let Some(crash @ PendingCrash { again: Some(crash_point), remains, .. }) = again {
-            self.transport.pending_crashes[node.index()] = Some(PendingCrash { again: None, ..crash });
-            self.cluster.crash_point(node, crash_point, remains, &mut *self.nodes);
+            world.transport.pending_crashes[node.index()] = Some(PendingCrash { again: None, ..crash });
+            world.cluster.crash_point(node, crash_point, remains, &mut *world.nodes);
         }
-        self.start(node);
+        self.start(world, node);
     }
 
     /// Restarts a node now, however long its crashes would last.
-    pub fn restart(&mut self, node: NodeId) {
-        if self.can_start(node) {
-            self.start(node);
+    pub fn restart(&mut self, world: &mut World, node: NodeId) {
+        if can_start(world, node) {
+            self.start(world, node);
         }
-    }
-
-    fn can_start(&self, node: NodeId) -> bool {
-        !self.cluster.is_up(node) && !self.cluster.slots[node.index()].halted
     }
 
     /// Starts a node. If it finds a corrupted record, the faults that caused it had an effect.
-    pub fn start(&mut self, node: NodeId) {
-        let corrupted = self.nodes.disk(node).is_corrupted();
-        self.transport.outages[node.index()] = Outage::default();
-        self.transport.expect_outage(node, false, false);
-        self.nodes.start(node, &mut self.cluster, &mut self.transport);
-        self.blocks_until_started(node);
-        self.deliver_damage(node);
+    pub fn start(&mut self, world: &mut World, node: NodeId) {
+        assert!(!world.cluster.is_up(node), "only a node that is down can start");
+        let corrupted = world.nodes.disk(node).is_corrupted();
+        world.transport.outages[node.index()] = Outage::default();
+        world.transport.expect_outage(node, false, false);
+        world.nodes.start(node, &mut world.cluster, &mut world.transport);
+
+        self.blockade.on_started(world, node);
+        self.deliver_damage(world, node);
         if corrupted {
-            self.transport.effective.append(&mut self.corrupted[node.index()]);
+            self.disks.on_corruption_found(world, node);
         }
 
         // The machine has forgotten that its processes must stay dead.
-        let killed = self.transport.active_faults.find(node, |fault| (fault == NodeFault::Killed).then_some(()));
-        if let Some((by, ())) = killed.filter(|_| self.faults_compose)
-            && self.notify(node, external::Event::Kill)
+        let killed = world.transport.active_faults.find(node, |fault| (fault == NodeFault::Killed).then_some(()));
+        if let Some((by, ())) = killed.filter(|_| world.faults_compose())
+            && world.notify(node, external::Event::Kill)
         {
-            self.transport.effective.push(by);
+            world.transport.effective.push(by);
         }
     }
+}
+
+fn can_start(world: &World, node: NodeId) -> bool {
+    !world.cluster.is_up(node) && !world.cluster.slots[node.index()].halted
 }

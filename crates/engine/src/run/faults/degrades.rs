@@ -7,8 +7,14 @@ use crate::faults::declared::{Degrade, Kind};
 use crate::faults::plan::{Ends, Links, Window, links_without};
 use crate::network::model::ModelChange;
 use crate::network::state::LinkEdit;
-use crate::run::timed::TimedRun;
+use crate::run::World;
 use splitbrain_core::node::NodeId;
+use std::collections::BTreeSet;
+
+#[derive(Default)]
+pub(crate) struct Degrades {
+    active: Vec<Degraded>,
+}
 
 /// An active occurrence of a `degrade`.
 pub(crate) struct Degraded {
@@ -28,59 +34,82 @@ fn covers(outer: &Option<Vec<Ends>>, inner: &Option<Vec<Ends>>) -> bool {
     }
 }
 
-impl<'s> TimedRun<'s> {
-    fn degrade_of(&self, by: usize) -> &'s Degrade {
-        match &self.setup.faults[self.plan[by].fault].kind {
-            Kind::Degrade(degrade) => degrade,
-            other => unreachable!("`{}` changes no properties of links", other.word()),
-        }
+impl Degrades {
+    pub fn active(&self) -> &[Degraded] {
+        &self.active
     }
 
-    fn change_of(&self, by: usize) -> &ModelChange {
-        &self.transport.network.model.changes[self.plan[by].fault]
+    pub fn begin(&mut self, world: &mut World, by: usize, links: Option<Links>, nodes: &[NodeId]) {
+        let links = links.map(|links| links.ends(world.members, nodes));
+        let replaces = self.replaced_by(world, by, &links).map(|earlier| earlier.by).collect();
+        let (fault, kinds) = (world.agenda[by].fault, degrade_of(world, by).messages.clone());
+
+        self.active.push(Degraded { by, links: links.clone() });
+        world.transport.network.change(LinkEdit { by, fault, links, kinds, replaces });
+    }
+
+    pub fn end(&mut self, by: usize) {
+        self.active.retain(|degraded| degraded.by != by);
     }
 
     /// Returns the active occurrences whose values a new one replaces on its links.
-    fn replaced_by(&self, by: usize, links: &Option<Vec<Ends>>) -> impl Iterator<Item = &Degraded> {
-        let kinds = &self.degrade_of(by).messages;
-        self.degraded.iter().filter(move |earlier| {
-            let theirs = &self.degrade_of(earlier.by).messages;
+    fn replaced_by(&self, world: &World, by: usize, links: &Option<Vec<Ends>>) -> impl Iterator<Item = &Degraded> {
+        let kinds = &degrade_of(world, by).messages;
+        self.active.iter().filter(move |earlier| {
+            let theirs = &degrade_of(world, earlier.by).messages;
             let covers_kinds = theirs.is_empty() || !kinds.is_empty() && kinds.iter().all(|kind| theirs.contains(kind));
-            let is_open = self.plan[earlier.by].length == Window::UntilSettling;
-            self.runs_as_written() && is_open && covers_kinds && covers(&earlier.links, links)
+            let is_open = world.agenda[earlier.by].length == Window::UntilSettling;
+            world.runs_as_written() && is_open && covers_kinds && covers(&earlier.links, links)
         })
     }
 
-    /// Ends the occurrences of which a new one leaves nothing. Returns whether that is all that it does, because it
-    /// gives the links their usual properties.
-    pub fn end_replaced(&mut self, by: usize, links: &Option<Links>, nodes: &[NodeId]) -> bool {
-        if matches!(self.plan[by].length, Window::For(_)) {
-            return false;
-        }
-        let links = links.clone().map(|links| links.ends(self.members, nodes));
-
+    /// Returns the active occurrences of which a new one leaves nothing.
+    pub fn spent_by(&self, world: &World, by: usize, links: &Option<Vec<Ends>>) -> Vec<usize> {
         let is_spent = |earlier: &&Degraded| {
-            let left = self.change_of(earlier.by).clone().without(self.change_of(by));
-            let has_same_kinds = self.degrade_of(earlier.by).messages.len() == self.degrade_of(by).messages.len();
-            left == ModelChange::default() && has_same_kinds && covers(&links, &earlier.links)
+            let left = change_of(world, earlier.by).clone().without(change_of(world, by));
+            let has_same_kinds = degrade_of(world, earlier.by).messages.len() == degrade_of(world, by).messages.len();
+            left == ModelChange::default() && has_same_kinds && covers(links, &earlier.links)
         };
-        let spent: Vec<usize> = self.replaced_by(by, &links).filter(is_spent).map(|earlier| earlier.by).collect();
-        if spent.is_empty() {
-            return false;
+        self.replaced_by(world, by, links).filter(is_spent).map(|earlier| earlier.by).collect()
+    }
+
+    /// Returns whether a new occurrence would change nothing, because it gives the links their usual properties.
+    pub fn is_idle(&self, world: &World, by: usize, links: &Option<Vec<Ends>>) -> bool {
+        let is_usual = world.transport.network.model.models.iter().all(|link| link.with(change_of(world, by)) == *link);
+        is_usual && self.replaced_by(world, by, links).next().is_none()
+    }
+
+    /// Restores the links from `senders` to `receivers` in each occurrence that `is_hit` accepts with one of its links.
+    /// Returns these occurrences.
+    pub fn restore(
+        &mut self,
+        world: &mut World,
+        senders: &[NodeId],
+        receivers: &[NodeId],
+        is_hit: impl Fn(usize, &Ends) -> bool,
+    ) -> BTreeSet<usize> {
+        let mut occurrences = BTreeSet::new();
+        let all = || Vec::from_iter(NodeId::all(world.setup.nodes));
+        for degraded in &mut self.active {
+            let links = degraded.links.clone().unwrap_or_else(|| vec![(all(), all())]);
+            if links.iter().any(|ends| is_hit(degraded.by, ends)) {
+                occurrences.insert(degraded.by);
+                let left = degraded.links.insert(links_without(&links, senders, receivers));
+                world.transport.network.narrow(degraded.by, left);
+            }
         }
-        spent.into_iter().for_each(|earlier| self.end_early(earlier));
-        self.transport.effective.push(by);
-
-        let is_usual = self.transport.network.model.models.iter().all(|link| link.with(self.change_of(by)) == *link);
-        is_usual && self.replaced_by(by, &links).next().is_none()
+        self.active.retain(|degraded| degraded.links.as_ref().is_none_or(|links| !links.is_empty()));
+        occurrences
     }
+}
 
-    pub fn degrade(&mut self, by: usize, links: Option<Links>, nodes: &[NodeId]) {
-        let links = links.map(|links| links.ends(self.members, nodes));
-        let replaces = self.replaced_by(by, &links).map(|earlier| earlier.by).collect();
-        let (fault, kinds) = (self.plan[by].fault, self.degrade_of(by).messages.clone());
-
-        self.degraded.push(Degraded { by, links: links.clone() });
-        self.transport.network.change(LinkEdit { by, fault, links, kinds, replaces });
+fn degrade_of<'s>(world: &World<'s>, by: usize) -> &'s Degrade {
+    match &world.agenda.declared(by).kind {
+        Kind::Degrade(degrade) => degrade,
+        other => unreachable!("`{}` changes no properties of links", other.word()),
     }
+}
+
+fn change_of<'w>(world: &'w World, by: usize) -> &'w ModelChange {
+    &world.transport.network.model.changes[world.agenda[by].fault]
 }

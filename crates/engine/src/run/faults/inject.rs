@@ -1,304 +1,238 @@
 //! Injects planned faults, ends them, and counts which of them had an effect.
 
-use crate::cluster::clocks::Wrong;
-use crate::faults::active::ActiveFault;
-use crate::faults::declared::{Clock, ClockChange, Kind};
+use crate::erased::Blueprint;
 use crate::faults::frozen::frozen;
 use crate::faults::plan::{Action, NodeFault, Planned, Remains, Window};
-use crate::observe::summary::FaultCount;
-use crate::run::event::{Event, PendingCrash};
-use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Nanos, NodeId, external};
+use crate::run::faults::{
+    Blockade, Degrades, Disks, Lasting, Machines, Membership, Targets, guests, link_faults, machines, node_faults,
+};
+use crate::run::{FaultEvent, PendingCrash, Setup, World};
+use splitbrain_core::node::{Nanos, NodeId};
 
-impl TimedRun<'_> {
+/// The effects of the faults that have begun. Each part has the state of one kind of fault, and the methods that need
+/// no other part. The methods of the injector combine them.
+///
+/// The effects that every step of a node must see, such as pauses and cut links, are in the transport instead.
+pub(crate) struct Injector {
+    pub disks: Disks,
+    pub lasting: Lasting,
+    pub machines: Machines,
+    pub(super) targets: Targets,
+    pub(super) membership: Membership,
+    pub(super) degrades: Degrades,
+    pub(super) blockade: Blockade,
+    /// The crashes that take effect with the one for which their node waits.
+    pub(super) queued_crashes: Vec<(NodeId, PendingCrash)>,
+}
+
+impl Injector {
+    pub fn new(setup: &Setup, blueprint: &Blueprint) -> Self {
+        Injector {
+            disks: Disks::new(setup, blueprint),
+            lasting: Lasting::new(setup.nodes, blueprint.cut_off),
+            machines: Machines::default(),
+            targets: Targets::new(&setup.faults),
+            membership: Membership::new(&blueprint.first_members),
+            degrades: Degrades::default(),
+            blockade: Blockade::default(),
+            queued_crashes: Vec::new(),
+        }
+    }
+
+    #[inline(never)]
+    pub fn handle(&mut self, world: &mut World, event: FaultEvent) {
+        world.transport.disturbed = true;
+        match event {
+            FaultEvent::Ahead { planned } => {
+                world.agenda.queue_next(&mut world.transport);
+                self.inject(world, planned);
+            }
+            FaultEvent::Begin { planned } => self.inject(world, planned),
+            FaultEvent::Struck => self.carry_out_strikes(world),
+            FaultEvent::Strobe { planned } => node_faults::strobe(world, planned),
+            // After the end of the faults, the remaining faults belong to nodes that do not heal.
+            _ if world.agenda.is_closed() => {}
+            FaultEvent::Swizzle { planned, node, gone } => link_faults::swizzled(world, planned, node, gone),
+            FaultEvent::Quiet { until } => self.begin_quiet_period(world, until),
+            FaultEvent::End { planned } => self.end(world, planned),
+            FaultEvent::Restart { node, boot } if boot == world.cluster.boot(node) => self.on_crash_ended(world, node),
+            // The node has restarted since that crash.
+            FaultEvent::Restart { .. } => {}
+        }
+    }
+
+    /// Handles what an event has left behind: facts that trigger faults, effects of faults, and crashes.
+    #[cold]
+    pub fn after_step(&mut self, world: &mut World) {
+        self.disks.discount_kept_disks(world);
+        self.react(world);
+        for (node, by) in std::mem::take(&mut world.transport.crashed_nodes) {
+            self.on_node_crashed(world, node, by);
+        }
+        if world.transport.disturbed {
+            world.review_stability();
+        }
+    }
+
+    /// Draws faults that react to facts emitted in this step. Then counts the faults that had an effect.
+    fn react(&mut self, world: &mut World) {
+        let World { agenda, cluster, transport, clients, .. } = world;
+        for planned in agenda.add_reactions(std::mem::take(&mut cluster.judge.tripped), cluster.now) {
+            transport.schedule(agenda[planned].at, FaultEvent::Begin { planned });
+            self.targets.wait(planned);
+        }
+
+        transport.effective.append(&mut transport.network.effective);
+        transport.effective.drain(..).for_each(|planned| agenda.count_effective(planned));
+        clients.untested.retain(|by| !agenda[*by].effective);
+    }
+
     /// Injects a planned fault, or defers it until there is a leader.
     #[cold]
-    pub fn inject(&mut self, planned: usize) {
-        if self.cluster.now < self.machines.quiet_until {
-            return self.postpone(planned);
+    fn inject(&mut self, world: &mut World, planned: usize) {
+        if self.machines.is_quiet(world.cluster.now) {
+            return self.postpone(world, planned);
         }
-        let Some(nodes) = self.resolve(planned) else {
-            self.faults[self.plan[planned].fault].deferred += 1;
+        let Some(nodes) = self.resolve(world, planned) else {
+            world.agenda.count_of(planned).deferred += 1;
             self.targets.wait(planned);
-            return self.transport.awaiting_leader.push(planned);
+            return world.transport.awaiting_leader.push(planned);
         };
 
         // A node without processes ends as in a crash. Only its connections show the difference.
-        let is_kill = self.plan[planned].action == Action::Node(NodeFault::Killed);
-        if is_kill && self.transport.network.carries_packets && !self.machines.have_processes {
-            self.plan[planned].action = Action::Crash { inside: None, again: None, remains: Remains::Nothing };
+        let is_kill = world.agenda[planned].action == Action::Node(NodeFault::Killed);
+        if is_kill && world.transport.network.carries_packets && !machines::have_processes(world) {
+            let crash = Action::Crash { inside: None, again: None, remains: Remains::Nothing };
+            world.agenda.replace_action(planned, crash);
         }
 
-        let Planned { fault, length, .. } = self.plan[planned];
-        let mut action = self.plan[planned].action.clone();
-        self.faults[fault].applied += 1;
-        self.first_fault.get_or_insert(self.cluster.now);
-        if let Some(recording) = &mut self.cluster.recording {
-            let (planned, count) = (&self.plan[planned], self.setup.nodes);
-            recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));
+        let (fault, length) = (world.agenda.declared(planned), world.agenda[planned].length);
+        let mut action = world.agenda[planned].action.clone();
+        world.agenda.count_applied(planned, world.cluster.now);
+        if let Some(recording) = &mut world.cluster.recording {
+            let (planned, count) = (&world.agenda[planned], world.setup.nodes);
+            recording.faults.extend(frozen(fault, planned, &nodes, world.cluster.now, count));
         }
 
         // The fault of a failpoint begins only when a call reaches it.
         if let Action::Arm(failpoint) = &action {
-            return self.arm(planned, nodes, failpoint);
+            return self.machines.arm(world, planned, nodes, failpoint);
         }
 
-        self.narrate_trigger(planned);
+        narrate_trigger(world, planned);
         if let Action::Degrade(links) = &mut action {
-            links.iter_mut().for_each(|links| self.cut_clients(planned, links));
-            if self.end_replaced(planned, links, &nodes) {
+            links.iter_mut().for_each(|links| link_faults::cut_clients(world, planned, links));
+            if self.end_replaced(world, planned, links, &nodes) {
                 return;
             }
         } else if let Some(links) = action.links_mut() {
-            self.cut_clients(planned, links);
+            link_faults::cut_clients(world, planned, links);
         }
+
         if length == Window::Forever {
-            self.make_lasting(planned, action.clone(), &nodes);
+            self.lasting.add(world, planned, action.clone(), &nodes);
         }
-        self.machines.begin(planned, length);
-        self.note_injection(planned, &nodes, true);
-        self.narrate_injection(planned, &action, &nodes);
-        self.blocks_from_now(planned, &nodes);
+        self.machines.begin(world, planned, length);
+        note_injection(world, planned, &nodes, true);
+        link_faults::narrate(world, planned, &action, &nodes);
+        self.blockade.on_begun(world, planned, &nodes);
 
         // A crash may wait for a later step, so its length counts from there.
         let is_crash = matches!(action, Action::Crash { .. });
-        self.apply(planned, action, &nodes);
+        self.apply(world, planned, action, &nodes);
         if !is_crash && let Window::For(length) = length {
-            self.transport.queue.push(self.cluster.now + length, Event::End { planned });
+            world.transport.schedule(world.cluster.now + length, FaultEvent::End { planned });
         }
-        if !self.setup.faults[fault].kind.is_repair() {
-            self.resume_clients(planned);
-        }
-    }
-
-    /// Names the node whose fact has triggered a fault that occurs once. It need not be the node that the fault hits.
-    fn narrate_trigger(&mut self, planned: usize) {
-        let fault = &self.setup.faults[self.plan[planned].fault];
-        if let (Some(fact), Some(emitter)) = (&fault.timing.when, self.plan[planned].emitter) {
-            let when = match fault.timing.after.filter(|after| after.max > Nanos::ZERO) {
-                Some(after) if after.min == after.max => format!(" {} earlier", after.min),
-                Some(after) => format!(" {} to {} earlier", after.min, after.max),
-                None => String::new(),
-            };
-            let text = || format!("{emitter} has emitted {fact}{when}, which triggers `{}`", fault.headline());
-            self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
+        if !fault.kind.is_repair() {
+            world.resume_clients(planned);
         }
     }
 
     /// Carries out the action of the occurrence `by`.
-    fn apply(&mut self, by: usize, action: Action, nodes: &[NodeId]) {
+    fn apply(&mut self, world: &mut World, by: usize, action: Action, nodes: &[NodeId]) {
         match action {
             Action::Crash { inside, again, remains } => {
-                for &node in nodes {
-                    self.crash_target(node, PendingCrash { by, length: self.plan[by].length, inside, again, remains });
-                }
+                let crash = PendingCrash { by, length: world.agenda[by].length, inside, again, remains };
+                nodes.iter().for_each(|node| self.crash_target(world, *node, crash));
             }
-            Action::Node(node_fault) => self.begin_node_faults(by, nodes, node_fault),
-            Action::Corrupt(word) => self.corrupt_disks(by, nodes, word),
-            Action::Rot(draw) => self.rot_disks(by, nodes, draw),
-            Action::Cut(links) => self.cut(by, links, nodes),
-            Action::Hold(links) => self.hold(by, links, nodes),
-            Action::Degrade(links) => self.degrade(by, links, nodes),
-            Action::Order { order, lasts } => self.order_all(by, nodes, order, lasts),
-            Action::Restart { only_down } => self.restart_or_reboot(by, nodes, only_down),
-            Action::Resume => self.resume_early(by, nodes),
-            Action::Heal(heal) => self.heal_early(by, nodes, heal),
-            Action::Request => self.send_request(by, nodes),
-            Action::Plant(bugs) => self.plant(by, nodes, &bugs),
-            Action::Timeout => nodes.iter().for_each(|node| self.time_out(by, *node)),
-            Action::Members => self.want_members(by, nodes),
-            Action::Join => self.join(by, nodes),
-            Action::Leave => self.leave(by, nodes),
+            Action::Node(node_fault) => node_faults::begin(world, &mut self.disks, by, nodes, node_fault),
+            Action::Corrupt(word) => self.disks.corrupt(world, by, nodes, word),
+            Action::Rot(draw) => self.disks.rot(world, by, nodes, draw),
+            Action::Cut(links) => link_faults::cut(world, by, links, nodes),
+            Action::Hold(links) => link_faults::hold(world, by, links, nodes),
+            Action::Degrade(links) => self.degrades.begin(world, by, links, nodes),
+            Action::Order { order, lasts } => self.order_all(world, by, nodes, order, lasts),
+            Action::Restart { only_down } => self.restart_or_reboot(world, by, nodes, only_down),
+            Action::Resume => self.resume_early(world, by, nodes),
+            Action::Heal(heal) => self.heal_early(world, by, nodes, heal),
+            Action::Request => guests::send_request(world, by, nodes),
+            Action::Plant(bugs) => node_faults::plant(world, by, nodes, &bugs),
+            Action::Timeout => nodes.iter().for_each(|node| node_faults::time_out(world, by, *node)),
+            Action::Members => self.membership.want_members(world, by, nodes),
+            Action::Join => self.membership.join(world, by, nodes),
+            Action::Leave => self.membership.leave(world, by, nodes),
             Action::Arm(_) => unreachable!("a failpoint waits for its call"),
         }
     }
 
-    /// Begins a fault at each of the nodes.
-    pub fn begin_node_faults(&mut self, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
-        let mut affected = Vec::new();
-        for node in nodes {
-            if node_fault == NodeFault::Lies && !self.may_lose(self.plan[by].fault, *node) {
-                continue;
-            }
-            affected.push(*node);
-            self.transport.active_faults.add(by, *node, node_fault);
-            match node_fault {
-                NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
-                NodeFault::Killed => {
-                    if self.notify(*node, external::Event::Kill) {
-                        self.transport.effective.push(by);
-                    }
-                }
-                NodeFault::Full => self.nodes.disk(*node).set_full(true),
-                NodeFault::Lies => self.nodes.disk(*node).set_lying(true),
-                NodeFault::Offset(amount) | NodeFault::Jumped(amount) | NodeFault::Strobes { by: amount, .. } => {
-                    self.touch_clock(*node, by, |wrong, now| wrong.shift(now, amount));
-                }
-                NodeFault::Drifts(ppm) => self.touch_clock(*node, by, |wrong, now| wrong.drift(now, ppm)),
-                NodeFault::Frozen => self.touch_clock(*node, by, |wrong, now| wrong.freeze(now, true)),
-            }
-        }
-        if !affected.is_empty() {
-            self.cluster.narrate(|chronicle, now| chronicle.fault_begins(now, by, node_fault.describe(&affected)));
-        }
-        if let Some(period) = self.strobe_period(by) {
-            self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
-        }
-    }
-
-    /// Lets the next timer of a node expire. If it did so without a jump of the clock, the node would break its own
-    /// settings, and checks would blame the protocol.
-    fn time_out(&mut self, by: usize, node: NodeId) {
-        let Some(due) = self.transport.timers[node.index()].next_reading() else { return };
-        let left = due.saturating_sub(self.transport.clocks[node.index()].clock.read(self.cluster.now));
-        let amount = i64::try_from(left.0).unwrap_or(i64::MAX);
-
-        self.transport.active_faults.add(by, node, NodeFault::Jumped(amount));
-        self.touch_clock(node, by, |wrong, now| wrong.shift(now, amount));
-        self.cluster
-            .narrate(|chronicle, now| chronicle.strikes(now, format!("{node} times out {} early", left.rounded())));
-    }
-
-    /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
-    fn strobe_period(&self, by: usize) -> Option<Nanos> {
-        match &self.setup.faults[self.plan[by].fault].kind {
-            Kind::Clock(Clock { change: ClockChange::Strobe(strobe), .. }) => Some(strobe.period),
-            _ => None,
-        }
-    }
-
-    /// Makes clocks that jump back and forth jump once.
-    pub fn strobe(&mut self, by: usize) {
-        let Some(period) = self.strobe_period(by) else { return };
-        let mut goes_on = false;
-        for node in NodeId::all(self.setup.nodes) {
-            if let Some(amount) = self.transport.active_faults.turn(by, node) {
-                goes_on = true;
-                self.touch_clock(node, by, |wrong, now| wrong.shift(now, amount));
-            }
-        }
-        if goes_on {
-            self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
-        }
-    }
-
-    fn touch_clock(&mut self, node: NodeId, by: usize, touch: impl FnOnce(&mut Wrong, Nanos)) {
-        let now = self.cluster.now;
-        let read_before = self.transport.clocks[node.index()].clock.read(now);
-        touch(&mut self.transport.clocks[node.index()], now);
-        let reads = self.transport.clocks[node.index()].clock.read(now);
-        self.transport.note_clock_change(now, read_before, reads);
-        self.cluster.clock_put(node, self.transport.clocks[node.index()].clock);
-
-        let moves_timer = self.transport.retime(node, now);
-        if self.cluster.is_recording() {
-            for timer in self.transport.timers[node.index()].pending() {
-                self.cluster.draw_timer(node, timer, None, &self.transport);
-            }
-        }
-        let is_noticed = reads != read_before && self.notify(node, external::Event::ClockStep);
-        if moves_timer || is_noticed {
-            self.transport.effective.push(by);
-        }
-    }
-
-    /// Ends an occurrence.
-    pub fn end(&mut self, planned: usize) {
-        if !self.machines.end(planned) {
+    /// Ends an occurrence, unless it has ended early.
+    fn end(&mut self, world: &mut World, planned: usize) {
+        self.machines.end(planned);
+        if world.agenda.was_cut_short(planned) {
             return;
         }
-        self.blocks_no_more(planned);
-        self.release(planned);
-        self.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));
-        let healed = self.transport.network.heal_where(|cut| cut.by == planned);
-        self.on_healed_links(healed);
-        let released = self.transport.holds.release(planned, |_| true);
-        self.transport.redeliver(self.cluster.now, released);
-        self.transport.network.unchange(planned);
-        self.degraded.retain(|degraded| degraded.by != planned);
-        self.clients.untested.retain(|by| *by != planned);
-        self.heal_clients(planned);
-        let ended = self.transport.active_faults.end(planned, |_| true);
+
+        self.blockade.on_ended(world, planned);
+        self.machines.release(world, planned);
+        world.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));
+
+        let healed = world.transport.network.heal_where(|cut| cut.by == planned);
+        link_faults::on_healed(world, healed);
+        let released = world.transport.holds.release(planned, |_| true);
+        world.transport.redeliver(world.cluster.now, released);
+        world.transport.network.unchange(planned);
+        self.degrades.end(planned);
+        world.clients.untested.retain(|by| *by != planned);
+        link_faults::heal_clients(world, planned);
+
+        let ended = world.transport.active_faults.end(planned, |_| true);
         let nodes: Vec<NodeId> = ended.iter().map(|active| active.node).collect();
-        self.note_injection(planned, &nodes, false);
-        self.on_healed_nodes(ended);
+        note_injection(world, planned, &nodes, false);
+        node_faults::restore(world, ended);
     }
 
-    /// Restores nodes whose faults have ended.
-    pub fn on_healed_nodes(&mut self, ended: Vec<ActiveFault>) {
-        for ActiveFault { by, node, node_fault } in ended {
-            match node_fault {
-                NodeFault::Paused | NodeFault::Slow(_) => self.on_resumed(node),
-                NodeFault::Killed => {
-                    if self.transport.active_faults.of(node).all(|left| left.node_fault != NodeFault::Killed) {
-                        self.notify(node, external::Event::Restart);
-                    }
-                }
-                NodeFault::Stalled | NodeFault::Full => {
-                    let is_full = self.transport.active_faults.of(node).any(|left| left.node_fault == NodeFault::Full);
-                    self.nodes.disk(node).set_full(is_full);
-                    self.transport.sync_again(node, self.cluster.now);
-                }
-                NodeFault::SlowSync(_) | NodeFault::Jumped(_) => {}
-                NodeFault::Lies => {
-                    let lies = self.transport.active_faults.lies(node).is_some();
-                    self.nodes.disk(node).set_lying(lies);
-                }
-                NodeFault::Offset(amount) | NodeFault::Strobes { by: amount, off: true } => {
-                    self.touch_clock(node, by, |wrong, now| wrong.shift(now, -amount));
-                }
-                NodeFault::Strobes { off: false, .. } => {}
-                NodeFault::Drifts(ppm) => self.touch_clock(node, by, |wrong, now| wrong.drift(now, -ppm)),
-                NodeFault::Frozen => self.touch_clock(node, by, |wrong, now| wrong.freeze(now, false)),
-            }
-        }
-    }
-
-    /// Adds a fault to the trace if no step would show it.
-    fn note_injection(&mut self, planned: usize, nodes: &[NodeId], begins: bool) {
-        let Planned { fault, ref action, .. } = self.plan[planned];
-        let is_shown = match action {
-            Action::Hold(_) | Action::Degrade(_) | Action::Order { lasts: true, .. } => false,
-            Action::Node(node_fault) => node_fault.is_of_clock(),
-            _ => true,
-        };
-        if self.cluster.recording.is_none() || is_shown {
-            return;
-        }
-        let node = if let [node] = nodes { Some(*node) } else { None };
-        self.cluster.note_period(node, begins, || self.setup.faults[fault].headline());
-    }
-
-    /// Draws faults that react to facts emitted in this step. Then counts the faults that had an effect. Each
-    /// occurrence is counted once.
-    #[cold]
-    pub fn react(&mut self) {
-        let mut tripped = std::mem::take(&mut self.cluster.judge.tripped);
-        self.draws.sort_reactions(&mut tripped);
-        for (fault, emitter) in tripped {
-            let (now, declared) = (self.cluster.now, &self.setup.faults[fault]);
-            if self.is_settling() {
-                continue;
-            }
-            if let Some(planned) = self.draws.reacting(fault, declared, now, emitter) {
-                self.faults[fault].scheduled += 1;
-                self.transport.queue.push(planned.at, Event::Fault { planned: self.plan.len() });
-                self.targets.wait(self.plan.len());
-                self.plan.push(planned);
-            }
-        }
-        self.transport.effective.append(&mut self.transport.network.effective);
-        count_effective(&mut self.transport.effective, &mut self.plan, &mut self.faults);
-        self.clients.untested.retain(|by| !self.plan[*by].effective);
+    /// Ends an occurrence now. The event of its planned end then does nothing.
+    pub fn end_early(&mut self, world: &mut World, planned: usize) {
+        self.end(world, planned);
+        world.agenda.cut_short(planned);
     }
 }
 
-/// Counts the faults whose occurrences have had an effect, each occurrence once.
-fn count_effective(effective: &mut Vec<usize>, plan: &mut [Planned], faults: &mut [FaultCount]) {
-    for planned in effective.drain(..) {
-        let known = std::mem::replace(&mut plan[planned].effective, true);
-        if !known {
-            faults[plan[planned].fault].effective += 1;
-        }
+/// Names the node whose fact has triggered a fault that occurs once. It need not be the node that the fault hits.
+fn narrate_trigger(world: &mut World, planned: usize) {
+    let fault = world.agenda.declared(planned);
+    if let (Some(fact), Some(emitter)) = (&fault.timing.when, world.agenda[planned].emitter) {
+        let when = match fault.timing.after.filter(|after| after.max > Nanos::ZERO) {
+            Some(after) if after.min == after.max => format!(" {} earlier", after.min),
+            Some(after) => format!(" {} to {} earlier", after.min, after.max),
+            None => String::new(),
+        };
+        let text = || format!("{emitter} has emitted {fact}{when}, which triggers `{}`", fault.headline());
+        world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
     }
+}
+
+/// Adds a fault to the trace if no step would show it.
+fn note_injection(world: &mut World, planned: usize, nodes: &[NodeId], begins: bool) {
+    let Planned { fault, ref action, .. } = world.agenda[planned];
+    let is_shown = match action {
+        Action::Hold(_) | Action::Degrade(_) | Action::Order { lasts: true, .. } => false,
+        Action::Node(node_fault) => node_fault.is_of_clock(),
+        _ => true,
+    };
+    if world.cluster.recording.is_none() || is_shown {
+        return;
+    }
+    let node = if let [node] = nodes { Some(*node) } else { None };
+    world.cluster.note_period(node, begins, || world.setup.faults[fault].headline());
 }

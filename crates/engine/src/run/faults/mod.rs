@@ -1,15 +1,22 @@
 //! Carries out the faults that [`crate::faults`] declares and plans.
+//!
+//! `agenda` knows when each fault occurs. `inject` begins and ends it, with the help of the module for its kind.
 
-pub mod blockade;
-pub mod crashes;
-mod damage;
-pub mod degrades;
+mod agenda;
+mod blockade;
+mod crashes;
+mod degrades;
+mod disks;
 mod guests;
 mod inject;
-pub mod lasting;
-mod link_faults;
+mod lasting;
+pub mod link_faults;
 pub mod machines;
-pub mod members;
-mod refit;
+mod members;
+pub mod node_faults;
 mod repairs;
-pub mod targets;
+mod targets;
+
+pub(super) use {agenda::Agenda, crashes::Outage, inject::Injector};
+pub(super) use {blockade::Blockade, degrades::Degrades, disks::Disks, lasting::Lasting};
+pub(super) use {machines::Machines, members::Membership, targets::Targets};

@@ -4,13 +4,15 @@
 //! leader. A random target is a member that the fault can change. A repair hits what a fault with the same word has
 //! hit.
 
-use crate::faults::declared::{Fault, Kind, Party, Target};
-use crate::faults::plan::{Action, Links, NodeFault, Whom};
-use crate::run::timed::TimedRun;
+use crate::faults::declared::{Fault, Kind, Target};
+use crate::faults::plan::{Action, Links, Whom};
+use crate::run::World;
+use crate::run::faults::Injector;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, Revision, SortedMap};
 use std::mem::discriminant;
 
+#[derive(Default)]
 pub(crate) struct Targets {
     /// The occurrences that wait in the queue or for a leader, apart from those that were planned before the run.
     waiting: Vec<usize>,
@@ -42,14 +44,8 @@ impl Targets {
                 repaired_words.push(target);
             }
         }
-        Targets {
-            waiting: Vec::new(),
-            resolved: SortedMap::new(),
-            claims: Vec::new(),
-            repaired_words,
-            hits: Vec::new(),
-            centres: faults.iter().any(|fault| matches!(fault.kind, Kind::Heal(_))).then(SortedMap::new),
-        }
+        let centres = faults.iter().any(|fault| matches!(fault.kind, Kind::Heal(_))).then(SortedMap::new);
+        Targets { repaired_words, centres, ..Targets::default() }
     }
 
     /// Returns whether an occurrence is on the links of other nodes than these.
@@ -67,116 +63,121 @@ impl Targets {
         self.waiting.retain(|other| *other != planned);
         self.resolved.remove(&planned);
     }
+
+    /// Returns whether an occurrence would find a node in another state than the one that it causes.
+    fn can_change(&self, world: &World, by: usize, node: NodeId) -> bool {
+        let kind = &world.agenda.declared(by).kind;
+        let stops = |kind: &Kind| matches!(kind, Kind::Crash(_) | Kind::Kill(_) | Kind::Stop(_));
+        let takes = |other: &Kind| stops(other) || discriminant(other) == discriminant(kind);
+        let mut claims = self.claims.iter().filter(|claim| claim.node == node && claim.by != by);
+        let is_free = !claims.any(|claim| takes(&world.agenda.declared(claim.by).kind));
+
+        let network = &world.transport.network;
+        let is_cut = |other: NodeId| other == node || network.would_cut(node, other) && network.would_cut(other, node);
+        match kind {
+            // These act on a disk at rest.
+            Kind::DiskCorrupt(_) | Kind::Damage(_) => true,
+            _ if !is_free || !world.is_running(node) => false,
+            Kind::Pause(_) => world.transport.active_faults.paused(node).is_none(),
+            Kind::Partition(_) => !network.cuts_any() || !NodeId::all(world.members).all(is_cut),
+            _ => true,
+        }
+    }
 }
 
 fn is_drawn(target: Target) -> bool {
     matches!(target, Target::Random | Target::Minority | Target::Follower)
 }
 
-impl TimedRun<'_> {
-    /// Returns the node that the target `leader` means now.
-    pub fn leader(&self) -> Option<NodeId> {
-        if self.leaders.is_some() { self.transport.group_leaders.of(0) } else { self.transport.leader() }
-    }
-
-    /// Returns whether a node is up, and its processes are not killed.
-    pub fn is_running(&self, node: NodeId) -> bool {
-        let is_killed = self.transport.active_faults.of(node).any(|active| active.node_fault == NodeFault::Killed);
-        self.cluster.is_up(node) && !is_killed
-    }
-
-    fn fault_of(&self, planned: usize) -> &Fault {
-        &self.setup.faults[self.plan[planned].fault]
-    }
-
+impl Injector {
     /// Returns the targets of an occurrence, and replaces the roles in its groups or links. Returns `None` if it must
     /// wait for a leader.
-    pub fn resolve(&mut self, planned: usize) -> Option<Vec<NodeId>> {
-        if self.runs_as_written() && self.targets.resolved.is_empty() {
-            self.resolve_instant(planned);
+    pub fn resolve(&mut self, world: &mut World, planned: usize) -> Option<Vec<NodeId>> {
+        if world.runs_as_written() && self.targets.resolved.is_empty() {
+            self.resolve_instant(world, planned);
         }
         let resolved = self.targets.resolved.remove(&planned);
         self.targets.forget(planned);
-        resolved.or_else(|| self.resolve_one(planned))
+        resolved.or_else(|| self.resolve_one(world, planned))
     }
 
     /// Finds the targets of all occurrences that are due with this one. Repairs find theirs when they apply.
-    fn resolve_instant(&mut self, first: usize) {
-        let now = self.cluster.now;
-        let ahead = self.queued_fault.iter().chain(self.ahead.iter().rev().map(|(_, _, planned)| planned));
-        let ahead = ahead.take_while(|planned| self.plan[**planned].at <= now);
-        let waiting = self.targets.waiting.iter().filter(|planned| self.plan[**planned].at <= now);
-        let mut due: Vec<usize> = ahead.chain(waiting).copied().filter(|other| *other != first).collect();
+    fn resolve_instant(&mut self, world: &mut World, first: usize) {
+        let now = world.cluster.now;
+        let ahead = world.agenda.upcoming().take_while(|planned| world.agenda[*planned].at <= now);
+        let waiting = self.targets.waiting.iter().filter(|planned| world.agenda[**planned].at <= now);
+        let mut due: Vec<usize> = ahead.chain(waiting.copied()).filter(|other| *other != first).collect();
 
         self.targets.claims.clear();
         if due.is_empty() {
             return;
         }
         due.push(first);
-        due.retain(|planned| !self.fault_of(*planned).kind.is_repair());
+        due.retain(|planned| !world.agenda.declared(*planned).kind.is_repair());
 
         // A random target must avoid the nodes that the other faults cannot avoid.
-        let draws = |planned: usize| self.fault_of(planned).targets().iter().any(|(target, _)| is_drawn(*target));
-        due.compact_sort_by_key(|planned| (draws(*planned), self.plan[*planned].fault));
+        let draws = |by: usize| world.agenda.declared(by).targets().iter().any(|(target, _)| is_drawn(*target));
+        due.compact_sort_by_key(|planned| (draws(*planned), world.agenda[*planned].fault));
         for planned in due {
-            if let Some(nodes) = self.resolve_one(planned) {
+            if let Some(nodes) = self.resolve_one(world, planned) {
                 self.targets.resolved.insert(planned, nodes);
             }
         }
     }
 
-    fn resolve_one(&mut self, planned: usize) -> Option<Vec<NodeId>> {
-        let fault = self.fault_of(planned);
+    fn resolve_one(&mut self, world: &mut World, planned: usize) -> Option<Vec<NodeId>> {
+        let fault = world.agenda.declared(planned);
         // The shape `any` declares no target.
         let declared = fault.target.or(fault.shape().and_then(|shape| Some(shape.target()?.0)));
-        if let Some(whom) = self.plan[planned].whom.clone() {
-            return self.nodes_of(planned, declared, &whom);
+        if let Some(whom) = world.agenda[planned].whom.clone() {
+            return self.nodes_of(world, planned, declared, &whom);
         }
 
-        let mut action = self.plan[planned].action.clone();
+        let mut action = world.agenda[planned].action.clone();
         match action.links_mut() {
-            Some(Links::Of { whom, .. }) => return self.nodes_of(planned, declared, whom),
+            Some(Links::Of { whom, .. }) => return self.nodes_of(world, planned, declared, whom),
             Some(Links::Named(shape, drawn)) => {
                 // The targets that can wait go first, so that waiting leaves no traces.
                 let needs_leader = |whom: &Whom| matches!(whom, Whom::Leader | Whom::LeaderOf(_) | Whom::Follower(_));
                 for (_, whom) in drawn.iter().filter(|(_, whom)| needs_leader(whom)) {
-                    self.drawn_nodes(planned, whom)?;
+                    self.drawn_nodes(world, planned, whom)?;
                 }
                 let mut targets = Vec::new();
                 for (target, whom) in drawn.iter() {
-                    targets.push((*target, self.nodes_of(planned, Some(*target), whom)?));
+                    targets.push((*target, self.nodes_of(world, planned, Some(*target), whom)?));
                 }
-                *shape = shape.resolved(&targets, self.members, self.setup.workload.clients);
-                self.plan[planned].action = action;
+                *shape = shape.resolved(&targets, world.members, world.setup.workload.clients);
+                world.agenda.replace_action(planned, action);
             }
             Some(Links::Between(_) | Links::OneWay(_) | Links::Swizzled(_)) | None => {}
         }
         Some(Vec::new())
     }
 
-    fn nodes_of(&mut self, by: usize, target: Option<Target>, whom: &Whom) -> Option<Vec<NodeId>> {
-        let Some(target) = target.filter(|_| self.runs_as_written()) else { return self.drawn_nodes(by, whom) };
-        let is_repair = self.fault_of(by).kind.is_repair();
-        if is_repair && let Some(nodes) = self.broken_nodes(by, target) {
+    fn nodes_of(&mut self, world: &mut World, by: usize, target: Option<Target>, whom: &Whom) -> Option<Vec<NodeId>> {
+        let Some(target) = target.filter(|_| world.runs_as_written()) else { return self.drawn_nodes(world, by, whom) };
+        let is_repair = world.agenda.declared(by).kind.is_repair();
+        if is_repair && let Some(nodes) = self.broken_nodes(world, by, target) {
             return Some(nodes);
         }
 
-        let mut nodes = self.drawn_nodes(by, whom)?;
-        let members = || NodeId::all(self.members).filter(|node| !self.membership.outside.contains(node));
-        let has_spares = !self.membership.outside.is_empty();
+        let mut nodes = self.drawn_nodes(world, by, whom)?;
+        let members = || NodeId::all(world.members).filter(|node| !self.membership.outside().contains(node));
+        let has_spares = !self.membership.outside().is_empty();
+        let can_change = |node: &NodeId| self.targets.can_change(world, by, *node);
         match target {
-            Target::Random | Target::Minority if has_spares || !nodes.iter().all(|node| self.can_change(by, *node)) => {
+            Target::Random | Target::Minority if has_spares || !nodes.iter().all(can_change) => {
                 let count = if target == Target::Random { 1 } else { (members().count().max(3) - 1) / 2 };
-                nodes = self.with_substitutes(by, nodes, count);
+                nodes = self.with_substitutes(world, by, nodes, count);
             }
             Target::Next if has_spares => {
-                let turn = self.plan[by].number % members().count().max(1) as u64;
+                let turn = world.agenda[by].number % members().count().max(1) as u64;
                 nodes = Vec::from_iter(members().nth(turn as usize));
             }
             _ => {}
         }
 
-        if self.fault_of(by).shape().is_some_and(|shape| shape.target().is_some()) {
+        if world.agenda.declared(by).shape().is_some_and(|shape| shape.target().is_some()) {
             self.targets.centres.iter_mut().for_each(|centres| _ = centres.insert(by, nodes.clone()));
         }
         if !is_repair && target != Target::All {
@@ -188,58 +189,39 @@ impl TimedRun<'_> {
     }
 
     /// Returns the nodes as they were drawn before the run, or those that have a role now.
-    fn drawn_nodes(&mut self, by: usize, whom: &Whom) -> Option<Vec<NodeId>> {
+    fn drawn_nodes(&self, world: &mut World, by: usize, whom: &Whom) -> Option<Vec<NodeId>> {
         match whom {
             Whom::Nodes(nodes) => Some(nodes.clone()),
-            Whom::Leader => self.leader().map(|leader| vec![leader]),
-            Whom::LeaderOf(group) => self.transport.group_leaders.of(*group).map(|leader| vec![leader]),
-            Whom::Emitter => Some(self.plan[by].emitter.into_iter().collect()),
-            Whom::Follower(order) => Some(self.follower_of(by, self.leader()?, order).into_iter().collect()),
+            Whom::Leader => world.leader().map(|leader| vec![leader]),
+            Whom::LeaderOf(group) => world.transport.group_leaders.of(*group).map(|leader| vec![leader]),
+            Whom::Emitter => Some(world.agenda[by].emitter.into_iter().collect()),
+            Whom::Follower(order) => Some(self.follower_of(world, by, world.leader()?, order).into_iter().collect()),
         }
     }
 
     /// Returns `count` nodes. It prefers those that the occurrence can change, and among them the drawn ones.
-    fn with_substitutes(&self, by: usize, drawn: Vec<NodeId>, count: usize) -> Vec<NodeId> {
+    fn with_substitutes(&self, world: &World, by: usize, drawn: Vec<NodeId>, count: usize) -> Vec<NodeId> {
         let mut nodes = drawn.clone();
-        nodes.extend(self.draws.substitutes(&self.plan[by]).into_iter().filter(|node| !drawn.contains(node)));
+        nodes.extend(world.agenda.substitutes(by).into_iter().filter(|node| !drawn.contains(node)));
 
-        let (joins, is_outside) =
-            (self.plan[by].action == Action::Join, |node| self.membership.outside.contains(&node));
-        nodes.compact_sort_by_key(|node| (is_outside(*node) != joins, !self.can_change(by, *node)));
+        // A `join` wants the nodes outside of the cluster, and every other fault wants its members.
+        let joins = world.agenda[by].action == Action::Join;
+        let is_outside = |node| self.membership.outside().contains(&node);
+        nodes.compact_sort_by_key(|node| (is_outside(*node) != joins, !self.targets.can_change(world, by, *node)));
         nodes.truncate(count);
         nodes.compact_sort();
         nodes
     }
 
-    /// Returns whether an occurrence would find a node in another state than the one that it causes.
-    fn can_change(&self, by: usize, node: NodeId) -> bool {
-        let kind = &self.fault_of(by).kind;
-        let stops = |kind: &Kind| matches!(kind, Kind::Crash(_) | Kind::Kill(_) | Kind::Stop(_));
-        let takes = |other: &Kind| stops(other) || discriminant(other) == discriminant(kind);
-        let mut claims = self.targets.claims.iter().filter(|claim| claim.node == node && claim.by != by);
-        let is_free = !claims.any(|claim| takes(&self.fault_of(claim.by).kind));
-
-        let network = &self.transport.network;
-        let is_cut = |other: NodeId| other == node || network.would_cut(node, other) && network.would_cut(other, node);
-        match kind {
-            // These act on a disk at rest.
-            Kind::DiskCorrupt(_) | Kind::Damage(_) => true,
-            _ if !is_free || !self.is_running(node) => false,
-            Kind::Pause(_) => self.transport.active_faults.paused(node).is_none(),
-            Kind::Partition(_) => !network.cuts_any() || !NodeId::all(self.members).all(is_cut),
-            _ => true,
-        }
-    }
-
     /// Returns the nodes that a fault with this target has hit, and that still need the repair. If there are none,
     /// `random` is any node that needs it.
-    fn broken_nodes(&self, by: usize, target: Target) -> Option<Vec<NodeId>> {
+    fn broken_nodes(&self, world: &World, by: usize, target: Target) -> Option<Vec<NodeId>> {
         let hits = self.targets.hits.iter().filter(|hit| hit.target == target);
         let mut nodes: Vec<NodeId> =
-            hits.filter(|hit| self.needs_repair(by, hit.node, Some(hit.by))).map(|hit| hit.node).collect();
+            hits.filter(|hit| self.needs_repair(world, by, hit.node, Some(hit.by))).map(|hit| hit.node).collect();
         if nodes.is_empty() && target == Target::Random {
-            let all = self.draws.substitutes(&self.plan[by]);
-            nodes.extend(all.into_iter().find(|node| self.needs_repair(by, *node, None)));
+            let all = world.agenda.substitutes(by);
+            nodes.extend(all.into_iter().find(|node| self.needs_repair(world, by, *node, None)));
         }
         nodes.compact_sort();
         nodes.dedup();
@@ -247,48 +229,23 @@ impl TimedRun<'_> {
     }
 
     /// Returns the first of these nodes that could replace the leader.
-    fn follower_of(&mut self, by: usize, leader: NodeId, order: &[NodeId]) -> Option<NodeId> {
-        let can_lead = |node: &NodeId| self.leaders.as_ref().is_none_or(|leaders| leaders.members.contains(node));
+    fn follower_of(&self, world: &mut World, by: usize, leader: NodeId, order: &[NodeId]) -> Option<NodeId> {
+        let can_lead =
+            |node: &NodeId| world.harness.leaders.as_ref().is_none_or(|leaders| leaders.members.contains(node));
         let mut others: Vec<NodeId> = order.iter().copied().filter(|node| *node != leader && can_lead(node)).collect();
-        if self.cluster.revision <= Revision::Fourth {
+        // The stored runs of earlier releases hit any node but the leader.
+        if world.cluster.revision <= Revision::Fourth {
             return others.first().copied();
         }
 
-        if let Some(peers) = self.peers.iter().find(|peers| peers.contains(&leader)) {
+        if let Some(peers) = world.harness.peers.iter().find(|peers| peers.contains(&leader)) {
             others.retain(|node| peers.contains(node));
         }
-        if self.runs_as_written() {
-            others.compact_sort_by_key(|node| (self.membership.outside.contains(node), !self.can_change(by, *node)));
+        if world.runs_as_written() {
+            let outside = self.membership.outside();
+            others.compact_sort_by_key(|node| (outside.contains(node), !self.targets.can_change(world, by, *node)));
         }
-        let voter = self.ask_oracle(|oracle| others.iter().find(|node| oracle.is_voter(**node)));
+        let voter = world.ask_oracle(|oracle| others.iter().find(|node| oracle.is_voter(**node)));
         voter.or(others.first()).copied()
-    }
-
-    /// Cuts the links of the clients that a resolved shape names. Leaves the links between nodes in `links`.
-    pub fn cut_clients(&mut self, by: usize, links: &mut Links) {
-        let Links::Named(shape, _) = links else { return };
-        if shape.parties().iter().any(|(party, _)| party.is_of_clients()) {
-            self.cluster.note_period(None, true, || format!("partition {shape}"));
-            self.cluster
-                .narrate(|chronicle, now| chronicle.fault_begins(now, by, format!("the partition {shape} holds")));
-        }
-
-        let nodes = |parties: &[Party]| parties.iter().filter_map(Party::node).collect::<Vec<_>>();
-        let mut between_nodes = Vec::new();
-        for route in shape.routes() {
-            self.transport.client_cuts.cut(by, &route);
-            between_nodes.push((nodes(&route.from), nodes(&route.to)));
-        }
-        between_nodes.retain(|(from, to)| !from.is_empty() && !to.is_empty());
-        *links = Links::OneWay(between_nodes);
-    }
-
-    /// Heals the links of clients that an occurrence has cut.
-    pub fn heal_clients(&mut self, by: usize) {
-        if let Action::Cut(Links::Named(shape, _)) = &self.plan[by].action
-            && self.transport.client_cuts.heal(by)
-        {
-            self.cluster.note_period(None, false, || format!("partition {shape}"));
-        }
     }
 }

@@ -14,7 +14,7 @@ use crate::observe::service::Service;
 use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
-use crate::run::timed::TimedRun;
+use crate::run::{TimedRun, World};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Digest, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::history::Stage;
@@ -24,95 +24,95 @@ impl TimedRun<'_> {
     /// Ends the run and returns its outcome. Dropping the nodes and their messages may panic, which is a violation too.
     pub fn finish(mut self, ending: Ending) -> AnyOutcome {
         // A dropped node looks like one that is down.
-        let outside = self.outside();
-        self.cluster.drop_nodes(&mut *self.nodes);
-        let ending = match ending {
-            Ending::Violated(_) => ending,
-            Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => {
-                self.ending_so_far().unwrap_or(ending)
-            }
-        };
-        record_ending(&ending, self.cluster.recording.as_mut());
+        let outside = self.recovery.outside(&self.world, &self.faults);
+        self.world.cluster.drop_nodes(&mut *self.world.nodes);
+        let is_violated = matches!(ending, Ending::Violated(_));
+        let ending = self.world.ending_so_far().filter(|_| !is_violated).unwrap_or(ending);
+        record_ending(&ending, self.world.cluster.recording.as_mut());
 
-        let idle_changes = self.take_draws();
+        let idle_changes = take_draws(&mut self.world);
         let summary = Summary { idle_changes, outside, ..self.summary(ending) };
-        let (before, workload_events) = self.before_read_back.take().unzip();
+        let (before, workload_events) = self.workload_end.map(|end| (end.summary, end.events)).unzip();
         let mut summary = summary.split_at_read_back(before);
-        self.add_losses(&mut summary);
-        let replica_sets = self.nodes.oracle().replica_sets();
+        let mut world = self.world;
+        self.losses.add_to(&mut world, &mut summary);
+        let replica_sets = world.nodes.oracle().replica_sets();
 
-        let requests = self.clients.take_requests(self.cluster.now, self.setup.run_for);
+        let requests = world.clients.take_requests(world.cluster.now, world.setup.run_for);
         let outage = requests.longest_outage();
         summary.clients.longest_gap = (outage.end - outage.start, outage.start);
-        summary.clients.service = Service::of(&requests, summary.time, self.first_fault);
+        summary.clients.service = Service::of(&requests, summary.time, world.agenda.first_applied());
 
-        let mut history = std::mem::take(&mut self.clients.history);
-        rank(&mut history, &self.transport.answered);
-        let mut outcome = self.cluster.finish(summary, self.nodes, history, &*self.clients.operations);
+        let mut history = std::mem::take(&mut world.clients.history);
+        rank(&mut history, &world.transport.answered);
+        let mut outcome = world.cluster.finish(summary, world.nodes, history, &*world.clients.operations);
         if let Some(events) = workload_events {
             outcome.history.end_workload(events);
         }
-        AnyOutcome { requests, replica_sets, idle_kinds: self.transport.streams.idle_kinds(), ..outcome }
+        AnyOutcome { requests, replica_sets, idle_kinds: world.transport.streams.idle_kinds(), ..outcome }
     }
 
     /// Summarizes the run up to now.
     pub fn summary(&mut self, ending: Ending) -> Summary {
-        let mut measures = self.transport.measures.clone();
-        measures.close(self.cluster.now.min(self.setup.run_for));
+        let world = &mut self.world;
+        let mut measures = world.transport.measures.clone();
+        measures.close(world.cluster.now.min(world.setup.run_for));
+
         // The summary before the read-back is the one that keeps the latencies.
-        let mut latencies = std::mem::take(&mut self.clients.count.latencies);
+        let mut latencies = std::mem::take(&mut world.clients.count.latencies);
         latencies.sort_unstable();
-        let doubts = self.transport.doubts.clone().times(self.cluster.now, |node| self.cluster.is_up(node));
-        let has_leaders = self.cluster.judge.family.has_leaders;
+        let doubts = world.transport.doubts.clone().times(world.cluster.now, |node| world.cluster.is_up(node));
+        let has_leaders = world.cluster.judge.family.has_leaders;
 
         let mut summary = Summary {
-            settled: self.settled_in,
-            outside: self.outside(),
-            blocked: self.setup.blocks.map(|_| self.clients.blocked),
+            settled: self.settled.map(|settled| (settled.after, settled.limit)),
+            outside: self.recovery.outside(world, &self.faults),
+            blocked: world.setup.blocks.map(|_| world.clients.blocked),
             leaderless: has_leaders.then_some(measures.longest_leaderless),
             leaderless_spells: measures.leaderless,
             leaderless_since: measures.leaderless_since.filter(|_| has_leaders),
             term_bumps: has_leaders.then_some(measures.bumps),
             leader_changes: has_leaders.then_some(measures.leader_changes),
             doubts: Some(doubts).filter(|doubts| !doubts.times.is_empty()),
-            traffic: self.transport.network.traffic,
-            faults: self.faults.clone(),
-            clients: ClientCount { latencies, ..self.clients.count.clone() },
-            longest_wait_when_stable: self.transport.liveness.longest(),
-            late: self.transport.liveness.found(self.cluster.steps),
-            ..self.cluster.summary(ending, self.nodes.oracle())
+            traffic: world.transport.network.traffic,
+            faults: world.agenda.counts().to_vec(),
+            clients: ClientCount { latencies, ..world.clients.count.clone() },
+            longest_wait_when_stable: world.transport.liveness.longest(),
+            late: world.transport.liveness.found(world.cluster.steps),
+            ..world.cluster.summary(ending, world.nodes.oracle())
         };
-        summary.checked.extend(self.transport.liveness.counts());
-        summary.counted.extend(self.disks_beyond_budget());
-        summary.counted.extend(self.counts_of_packets());
-        self.machines.add_requirements(&mut summary.sometimes, self.setup.run_for);
+        summary.checked.extend(world.transport.liveness.counts());
+        summary.counted.extend(self.faults.disks.beyond_budget());
+        summary.counted.extend(world.counts_of_packets());
+        self.faults.machines.add_requirements(&mut summary.sometimes, world.setup.run_for);
         summary
     }
+}
 
-    /// Moves the draws into the trace, if there is one. Returns the changes of draws that were never made.
-    fn take_draws(&mut self) -> Vec<Draw> {
-        let lists = [&mut self.transport.network.draws, &mut self.transport.draws, &mut self.clients.draws];
-        let (idle, made): (Vec<_>, Vec<_>) = lists.map(Draws::take).into_iter().unzip();
-        let choices = NodeId::all(self.setup.nodes).flat_map(|node| {
-            let unused = self.cluster.slots[node.index()].choices.unused().into_iter();
-            unused.map(move |(number, result)| Draw::Choice { node, number, result })
-        });
-        let idle = idle.into_iter().flatten().chain(choices).collect();
-        if let Some(recording) = &mut self.cluster.recording {
-            let choice = |line: &Line| match (&line.what, line.node) {
-                (TraceEvent::Chose { number, answer }, Some(node)) => {
-                    Some((line.time, Draw::Choice { node, number: *number, result: *answer }))
-                }
-                _ => None,
-            };
-            // The first list is the longest, so it is not copied.
-            let mut made = made.into_iter();
-            recording.draws = made.next().unwrap_or_default();
-            recording.draws.extend(made.flatten().chain(recording.lines.iter().filter_map(choice)));
-            recording.draws.compact_sort_by_key(|(time, _)| *time);
-        }
-        idle
+/// Moves the draws into the trace, if there is one. Returns the changes of draws that were never made.
+fn take_draws(world: &mut World) -> Vec<Draw> {
+    let lists = [&mut world.transport.network.draws, &mut world.transport.draws, &mut world.clients.draws];
+    let (idle, made): (Vec<_>, Vec<_>) = lists.map(Draws::take).into_iter().unzip();
+    let choices = NodeId::all(world.setup.nodes).flat_map(|node| {
+        let unused = world.cluster.slots[node.index()].choices.unused().into_iter();
+        unused.map(move |(number, result)| Draw::Choice { node, number, result })
+    });
+    let idle = idle.into_iter().flatten().chain(choices).collect();
+
+    if let Some(recording) = &mut world.cluster.recording {
+        let choice = |line: &Line| match (&line.what, line.node) {
+            (TraceEvent::Chose { number, answer }, Some(node)) => {
+                Some((line.time, Draw::Choice { node, number: *number, result: *answer }))
+            }
+            _ => None,
+        };
+        // The first list is the longest, so it is not copied.
+        let mut made = made.into_iter();
+        recording.draws = made.next().unwrap_or_default();
+        recording.draws.extend(made.flatten().chain(recording.lines.iter().filter_map(choice)));
+        recording.draws.compact_sort_by_key(|(time, _)| *time);
     }
+    idle
 }
 
 /// Adds the rank of each operation to its last event. `answered` contains the requests whose results nodes have sent.

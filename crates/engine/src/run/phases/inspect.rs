@@ -6,9 +6,7 @@ use crate::cluster::nodes::Nodes;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::observe::summary::Ending;
-use crate::run::event::Event;
-use crate::run::interrupt;
-use crate::run::timed::TimedRun;
+use crate::run::{Event, TimedRun, interrupt};
 use splitbrain_core::node::inspection::{Inspection, Moment, Point};
 use splitbrain_core::node::{Nanos, NodeId, external};
 use std::rc::Rc;
@@ -73,15 +71,15 @@ impl TimedRun<'_> {
         let stopped = Some(Ending::Undecided("stopped for an inspection".to_owned()));
         loop {
             let is_there = match inspection.moment {
-                Moment::Step(step) => self.cluster.steps >= step,
-                Moment::Strike(count) => self.strikes() >= count,
+                Moment::Step(step) => self.world.cluster.steps >= step,
+                Moment::Strike(count) => self.faults.machines.strikes(&self.world) >= count,
                 Moment::Time(_) | Moment::End => false,
             };
-            if let Some(ending) = self.ending_so_far().or(stopped.clone().filter(|_| is_there)) {
+            if let Some(ending) = self.world.ending_so_far().or(stopped.clone().filter(|_| is_there)) {
                 return Some(ending);
             }
-            if self.events >= self.next_limit_check
-                && let Some(ending) = self.given_up(end)
+            if self.limits.is_check_due()
+                && let Some(ending) = self.check_limits(end)
             {
                 return Some(ending);
             }
@@ -91,57 +89,57 @@ impl TimedRun<'_> {
 
             let time =
                 if let Moment::Time(time) = inspection.moment { Some(time).filter(|time| *time < end) } else { None };
-            let Some(key) = self.transport.queue.pop_key_before(time.map_or(end, |time| time + Nanos(1))) else {
-                self.cluster.now = time?.max(self.cluster.now);
+            let Some(key) = self.world.transport.queue.pop_key_before(time.map_or(end, |time| time + Nanos(1))) else {
+                self.world.cluster.now = time?.max(self.world.cluster.now);
                 return stopped;
             };
-            self.cluster.announce_step(&inspection, key.time());
-            self.advance_slowly(key);
+            self.world.cluster.announce_step(&inspection, key.time());
+            self.advance_slow(key);
         }
     }
 
     /// Carries out the inspection of a run that has ended, if it has one.
     pub fn inspect(&mut self) {
         let Some(inspection) = self.inspection.clone() else { return };
-        let violation = self.cluster.judge.violation.take();
-        inspection.findings.borrow_mut().strikes = self.strikes();
+        let violation = self.world.cluster.judge.violation.take();
+        inspection.findings.borrow_mut().strikes = self.faults.machines.strikes(&self.world);
 
-        if self.cluster.inspect(&inspection, &mut *self.nodes, &mut self.transport)
+        if self.world.cluster.inspect(&inspection, &mut *self.world.nodes, &mut self.world.transport)
             && let Some(errand) = &inspection.command
         {
             self.begin_errand(&inspection, inspection.nodes[0]);
             self.await_errand(&inspection, errand.timeout);
         }
-        self.cluster.judge.violation = violation;
+        self.world.cluster.judge.violation = violation;
     }
 
     fn begin_errand(&mut self, inspection: &Inspection, node: NodeId) {
-        let is_struck = self.failpoints().struck.iter().any(|strike| strike.call.node == node);
-        let is_halted = self.machines.halts.iter().any(|(_, halted)| *halted == node);
-        inspection.is_held.set(is_struck || is_halted || self.transport.active_faults.paused(node).is_some());
+        let is_struck = self.world.failpoints().struck.iter().any(|strike| strike.call.node == node);
+        let is_halted = self.faults.machines.halts_of(node).next().is_some();
+        inspection.is_held.set(is_struck || is_halted || self.world.transport.active_faults.paused(node).is_some());
 
         // No fault may stop the command itself.
-        self.failpoints().armed.clear();
-        self.transport.active_faults.wake(node);
-        self.on_resumed(node);
-        self.disarm_crashes(node);
+        self.world.failpoints().armed.clear();
+        self.world.transport.active_faults.wake(node);
+        self.world.on_resumed(node);
+        self.faults.disarm_crashes(&mut self.world, node);
 
-        if !self.notify(node, external::Event::Errand) {
+        if !self.world.notify(node, external::Event::Errand) {
             inspection.end_errand(Err(format!("cannot run, because {node} does not start")));
         }
     }
 
     /// Lets the machines and the network go on. Clients are silent, and no fault begins or ends.
     fn await_errand(&mut self, inspection: &Inspection, timeout: Nanos) {
-        let end = self.cluster.now + timeout;
+        let end = self.world.cluster.now + timeout;
         while inspection.findings.borrow().exit.is_none() && !interrupt::is_set() {
-            let Some(key) = self.transport.queue.pop_key_before(end) else {
+            let Some(key) = self.world.transport.queue.pop_key_before(end) else {
                 return inspection.end_errand(Err(format!("has not ended after {timeout}: see `--timeout`")));
             };
-            let event = self.transport.queue.event(key);
+            let event = self.world.transport.queue.event(key);
             if matches!(event, Event::Deliver(_) | Event::Timer { .. } | Event::Synced { .. } | Event::PollInbox { .. })
             {
-                self.advance_slowly(key);
+                self.advance_slow(key);
             }
         }
     }

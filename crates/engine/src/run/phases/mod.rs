@@ -2,6 +2,9 @@
 
 mod finish;
 mod inspect;
-pub mod losses;
+mod losses;
 mod read_back;
+mod recovery;
 mod settle;
+
+pub(super) use {losses::Losses, read_back::WorkloadEnd, recovery::Recovery, settle::Settled};

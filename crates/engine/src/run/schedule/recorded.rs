@@ -1,7 +1,8 @@
 //! Conversion of a recorded run into a schedule.
 
 use crate::observe::trace::{Line, Recording, TraceEvent};
-use crate::run::schedule::{self, ScheduleStep, timer_name};
+use crate::run::schedule;
+use crate::run::schedule::{ScheduleStep, timer_name};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId};
 
@@ -17,17 +18,17 @@ pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
     let mut started = 0;
     let mut clock = Nanos::ZERO;
     let (answers, shift) = (Answers::of(recording), shift_of_processes(recording));
-    for (place, line) in recording.lines.iter().enumerate() {
-        let Some(mut what) = happening(line.node, &line.what, &answers) else { continue };
+    for (index, line) in recording.lines.iter().enumerate() {
+        let Some(mut what) = step_of(line.node, &line.what, &answers) else { continue };
         if let ScheduleStep::CrashPoint(node, _, kept) = &mut what {
-            *kept = kept_by_the_next_crash(*node, &recording.lines[place + 1..]);
+            *kept = kept_by_the_next_crash(*node, &recording.lines[index + 1..]);
         }
         if let ScheduleStep::GiveUp(_, Some(process)) = &mut what {
             *process += shift;
         }
         // A schedule lists the node's choices before the step that makes them.
         let mut later =
-            recording.lines[place + 1..].iter().take_while(|l| happening(l.node, &l.what, &answers).is_none());
+            recording.lines[index + 1..].iter().take_while(|l| step_of(l.node, &l.what, &answers).is_none());
         let chosen = later.by_ref().filter_map(|l| match (&l.what, l.node) {
             (TraceEvent::Chose { answer, .. }, Some(node)) => Some(ScheduleStep::<String>::Choose(node, *answer)),
             _ => None,
@@ -63,8 +64,8 @@ fn shift_of_processes(recording: &Recording) -> u32 {
 pub fn lines_of_steps(recording: &Recording, nodes: u32) -> Vec<usize> {
     let answers = Answers::of(recording);
     let steps =
-        recording.lines.iter().enumerate().filter(|(_, line)| happening(line.node, &line.what, &answers).is_some());
-    steps.map(|(place, _)| place).skip(nodes as usize).collect()
+        recording.lines.iter().enumerate().filter(|(_, line)| step_of(line.node, &line.what, &answers).is_some());
+    steps.map(|(index, _)| index).skip(nodes as usize).collect()
 }
 
 /// The successful replies of the nodes. A run numbers them among all replies from one node to one client, and a
@@ -109,7 +110,7 @@ fn kept_by_the_next_crash(node: NodeId, lines: &[Line]) -> u64 {
 
 /// Returns the line of a schedule that causes a recorded event. Returns `None` if the event is a consequence of another
 /// one.
-fn happening(node: Option<NodeId>, what: &TraceEvent, answers: &Answers) -> Option<ScheduleStep<String>> {
+fn step_of(node: Option<NodeId>, what: &TraceEvent, answers: &Answers) -> Option<ScheduleStep<String>> {
     let here = || node.expect("a node takes the step");
     Some(match what {
         TraceEvent::Started => ScheduleStep::Restart(here()),

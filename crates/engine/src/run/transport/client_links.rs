@@ -5,9 +5,8 @@ use crate::network::client_cuts::{Direction, zone_of};
 use crate::network::links::Fate;
 use crate::network::model::LinkModel;
 use crate::overrides::End;
-use crate::run::event::Event;
-use crate::run::transport::TimedTransport;
 use crate::run::transport::streams::REQUEST_SIZE;
+use crate::run::{Event, TimedTransport};
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
 
 impl TimedTransport {

@@ -3,10 +3,8 @@
 use crate::clients::operations::{OpId, ReplyId};
 use crate::network::links::Links;
 use crate::overrides::End;
-use crate::run::event::Event;
-use crate::run::timed::TimedRun;
-use crate::run::transport::TimedTransport;
 use crate::run::transport::streams::REQUEST_SIZE;
+use crate::run::{Event, TimedTransport, World};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, Purpose, RequestId};
 
@@ -76,7 +74,7 @@ impl TimedTransport {
         Some(self.forwarding.as_ref()?.proxies.get(&(request, node))?.node)
     }
 
-    /// Does the same for a reply that has reached its client.
+    /// Returns and forgets the node that has forwarded a request to `node`, once the reply has reached its client.
     pub fn take_proxy(&mut self, request: RequestId, node: NodeId) -> Option<NodeId> {
         Some(self.forwarding.as_mut()?.proxies.remove(&(request, node))?.node)
     }
@@ -99,7 +97,7 @@ impl TimedTransport {
     }
 }
 
-impl TimedRun<'_> {
+impl World<'_> {
     pub fn on_forwarded(&mut self, node: NodeId, request: RequestId, op: OpId) {
         if !self.cluster.is_up(node) {
             self.transport.network.traffic.at_down_node += 1;

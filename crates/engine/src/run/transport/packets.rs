@@ -3,28 +3,29 @@
 use crate::network::client_cuts::Direction;
 use crate::network::connection::{Connection, Segment, State};
 use crate::overrides::End;
-use crate::run::event::Event;
-use crate::run::queue::Key;
-use crate::run::timed::TimedRun;
 use crate::run::transport::streams::{Packet, Stream};
+use crate::run::{Event, World};
 use splitbrain_core::node::{Nanos, Outcome};
 use splitbrain_tcp::{ACK_DELAY, Block, MSS};
 
-impl TimedRun<'_> {
-    #[inline(never)]
-    pub fn on_packet(&mut self, key: Key, place: u32) {
-        let Packet { stream, incarnation, segment } = self.transport.streams.take(place);
+impl World<'_> {
+    /// Handles a packet. Returns the first message that it completes, which the caller must handle at once.
+    #[inline(always)]
+    pub fn on_packet(&mut self, index: u32) -> Option<Event> {
+        let Packet { stream, incarnation, segment } = self.transport.streams.take(index);
         let Stream { from, to, ref connection, .. } = self.transport.streams.all[stream as usize];
         let is_current = incarnation == connection.incarnation;
         let (source, destination) = if segment.is_from_sender() { (from, to) } else { (to, from) };
+
+        // A packet of a closed connection must not reach its successor.
         if !is_current || !self.reaches_machine(source, destination) {
-            return;
+            return None;
         }
 
         let now = self.cluster.now;
         let connection = &mut self.transport.streams.all[stream as usize].connection;
         match segment {
-            Segment::Data { bytes, stamp } if connection.is_accepted => self.on_data(key, stream, bytes, stamp),
+            Segment::Data { bytes, stamp } if connection.is_accepted => return self.on_data(stream, bytes, stamp),
             Segment::Ack(ack) => {
                 connection.on_ack(&ack, now);
                 self.transport.transmit(now, stream);
@@ -45,6 +46,7 @@ impl TimedRun<'_> {
             Segment::Reset if connection.state == State::Established => self.break_connection(stream, "is reset"),
             Segment::Reset => self.break_connection(stream, "is refused"),
         }
+        None
     }
 
     /// Returns whether a packet that is due now passes its link, and finds a machine with power.
@@ -66,9 +68,9 @@ impl TimedRun<'_> {
         self.cluster.is_up(node) || self.transport.streams.hosts[node.index()].is_killed
     }
 
-    /// Acknowledges a segment, and hands over the messages that it completes.
+    /// Acknowledges a segment, returns the first message that it completes, and queues the others.
     #[inline]
-    fn on_data(&mut self, key: Key, number: u32, bytes: Block, stamp: Nanos) {
+    fn on_data(&mut self, number: u32, bytes: Block, stamp: Nanos) -> Option<Event> {
         let now = self.cluster.now;
         let stream = &mut self.transport.streams.all[number as usize];
         let Connection { receiver, delayed_ack, .. } = &mut stream.connection;
@@ -89,12 +91,7 @@ impl TimedRun<'_> {
             stream.connection.ack_due = Some(now + ACK_DELAY);
             self.transport.queue.push(now + ACK_DELAY, Event::StreamTimer { stream: number });
         }
-
-        match first {
-            Some(message) if self.all_idle() => self.take_place(key, message),
-            Some(message) => self.handle_or_enqueue(key, message),
-            None => {}
-        }
+        first
     }
 
     #[inline(never)]
@@ -147,7 +144,7 @@ impl TimedRun<'_> {
         }
     }
 
-    pub(super) fn discard_lost_messages(&mut self) {
+    fn discard_lost_messages(&mut self) {
         while let Some(lost) = self.transport.streams.lost.pop() {
             if let Event::Deliver(envelope) = lost {
                 self.transport.network.traffic.lost += 1;

@@ -10,9 +10,8 @@ use crate::network::links::Fate;
 use crate::observe::message_names::is_named;
 use crate::observe::trace::{Sent, kind_of_value};
 use crate::overrides::End;
-use crate::run::event::Event;
 use crate::run::setup::Delivery;
-use crate::run::transport::TimedTransport;
+use crate::run::{Event, TimedTransport};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
 
@@ -78,7 +77,7 @@ pub(crate) struct Streams {
     pub(super) all: Vec<Stream>,
     numbers: Lookup<u64, u32>,
     pub(super) hosts: Vec<Host>,
-    /// The packets on their way, and the places in that list that are free.
+    /// The packets on their way, and the indices in that list that are free.
     packets: Vec<Packet>,
     free: Vec<u32>,
     /// The messages of broken connections, which the nodes still keep.
@@ -115,18 +114,18 @@ impl Streams {
 
     #[inline]
     fn keep(&mut self, packet: Packet) -> u32 {
-        let Some(place) = self.free.pop() else {
+        let Some(index) = self.free.pop() else {
             self.packets.push(packet);
             return self.packets.len() as u32 - 1;
         };
-        self.packets[place as usize] = packet;
-        place
+        self.packets[index as usize] = packet;
+        index
     }
 
     #[inline]
-    pub(super) fn take(&mut self, place: u32) -> Packet {
-        self.free.push(place);
-        self.packets[place as usize]
+    pub(super) fn take(&mut self, index: u32) -> Packet {
+        self.free.push(index);
+        self.packets[index as usize]
     }
 
     /// Breaks the connection of a stream.
@@ -337,7 +336,7 @@ impl TimedTransport {
         let fate = self.fate_of_packet(now, from, to, &packet)?;
         let arrival = self.queue_packet(fate.arrives.ok()?, packet);
         for at in fate.copy_arrives.into_iter().chain(fate.replayed) {
-            self.queue.push(at, Event::Packet { place: self.streams.keep(packet) });
+            self.queue.push(at, Event::Packet { index: self.streams.keep(packet) });
         }
         Some(arrival)
     }
@@ -371,7 +370,7 @@ impl TimedTransport {
         *last = at.max(*last);
 
         let at = *last;
-        self.queue.push(at, Event::Packet { place: self.streams.keep(packet) });
+        self.queue.push(at, Event::Packet { index: self.streams.keep(packet) });
         at
     }
 

@@ -1,7 +1,6 @@
 //! How long syncs of a disk take, and the faults that delay or prevent them.
 
-use crate::run::event::Event;
-use crate::run::transport::TimedTransport;
+use crate::run::{Event, TimedTransport};
 use splitbrain_core::node::{Nanos, NodeId};
 
 /// A sync that the disk has not started or not completed: the last record, the boot number of the node, and the
@@ -24,7 +23,7 @@ impl TimedTransport {
             (None, None) => disk.within(self.sync),
         };
         if !self.draws.are_plain() {
-            takes = self.draws.sync(now, (node, disk.drawn()), takes);
+            takes = self.draws.sync(now, node, disk.drawn(), takes);
         }
         if let Some((by, _)) = slow {
             self.delays_until = self.delays_until.max(now + takes);
