@@ -196,7 +196,7 @@ fn local_answers(experiment: &Experiment, points: &[Point]) -> Option<String> {
 /// Says if most reads find nothing. They need no node that has data, so they make a cluster look fast and available.
 fn empty_reads(experiment: &Experiment, points: &[Point]) -> Option<String> {
     Some(&experiment.file.metric).filter(|metric| metric.is_cost() || metric.has_deadline())?;
-    let point = points.first().filter(|point| !point.ready.is_external())?;
+    let point = points.first().filter(|point| point.ready.kind().is_cheap_to_repeat)?;
     let workload = &point.ready.scenario().file.workload;
     if workload.rate.is_some() && workload.mix.is_empty() {
         return None;

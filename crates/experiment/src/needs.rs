@@ -183,7 +183,7 @@ fn choose_clients(changes: &mut Changes, file: &ExperimentFile, point: &Point, i
         && !is_open
         && !workload.is_open()
         && workload.script.is_none()
-        && !point.ready.is_external();
+        && point.ready.kind().varies_workload;
 
     // Local reads would make a protocol look cheap, so an open load has none either. The kind to count must occur.
     let is_plain = scenario.has_plain_workload() && !file.tests_theory();

@@ -228,7 +228,7 @@ impl Profile {
             let mut closed = scenario.clone();
             (closed.file.workload.arrivals, closed.file.workload.script) = (None, None);
             let ready = find(&entries, &closed).and_then(|entry| entry.load(closed));
-            have_tcp.push(ready.as_ref().is_ok_and(|ready| scenario.file.has_tcp(&ready.harness())));
+            have_tcp.push(ready.as_ref().is_ok_and(|ready| scenario.file.has_tcp(ready.kind())));
             takes_load.push(ready.is_ok_and(|ready| ready.takes_open_load()));
         }
 

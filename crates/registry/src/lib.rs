@@ -14,7 +14,7 @@ use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::swarm::{Choices, Swarm};
 use splitbrain_scenario::{
-    Plan, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers, plans,
+    NodeKind, Plan, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers, plans,
 };
 use std::hash::Hash;
 use std::panic::RefUnwindSafe;
@@ -194,7 +194,12 @@ impl Entry {
         Ok(swarm.with_signs(self.feature_signs))
     }
 
-    /// Returns [`Protocol::IS_EXTERNAL`].
+    /// Returns the kind of its nodes, as far as it is known without a configuration.
+    pub fn kind(&self) -> NodeKind {
+        self.protocol.kind()
+    }
+
+    /// Returns [`Protocol::IS_EXTERNAL`], for the facade.
     pub fn is_external(&self) -> bool {
         self.protocol.is_external
     }

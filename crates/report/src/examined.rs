@@ -32,8 +32,8 @@ impl Examined {
         let expect = &ready.scenario().file.expect;
         let fails = |run: &Finished| Reason::of(&run.summary, expect).is_some();
         let is_undecided = |run: &Finished| matches!(run.summary.ending, Ending::Undecided(_));
-        if !ready.is_external() || interrupt::is_set() || finished.is_some_and(|run| !fails(run) && !is_undecided(run))
-        {
+        let has_passed = || finished.is_some_and(|run| !fails(run) && !is_undecided(run));
+        if !ready.kind().needs_programs || interrupt::is_set() || has_passed() {
             return Self::default();
         }
 

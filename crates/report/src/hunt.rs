@@ -243,7 +243,7 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
 
 /// Servers get to few of their plans in a short hunt.
 fn is_listed(candidates: &[Candidate], hunt: &Hunt, plan: usize) -> bool {
-    hunt.tallies[plan].seeds > 0 || !candidates[plan].swarm.plain().harness().runs_servers
+    hunt.tallies[plan].seeds > 0 || !candidates[plan].swarm.plain().kind().has_places
 }
 
 /// Lists the plans, with the one that reached the most new situations first.

@@ -70,7 +70,7 @@ pub fn text_with(
     section(&mut lines, "bugs", bugs(summary));
     section(&mut lines, "workload", account.workload());
     section(&mut lines, "clients", clients(scenario, finished, account));
-    section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
+    section(&mut lines, "messages", messages(summary).filter(|_| entry.kind().reports_messages).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
     section(&mut lines, "in doubt", doubts(summary));
     section(&mut lines, "reached", reached(scenario, finished, verbose));

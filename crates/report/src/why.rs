@@ -47,9 +47,9 @@ impl Explanation {
         }
 
         // The steps of an external program are too slow to play them thousands of times, and their logs seldom repeat.
-        let needed = match ready.is_external() {
-            true => Some(story(recording)).filter(|story| !story.is_empty()),
-            false => needed_steps(ready, (seed, finished), budget, interrupted, progress)
+        let needed = match ready.kind().is_cheap_to_repeat {
+            false => Some(story(recording)).filter(|story| !story.is_empty()),
+            true => needed_steps(ready, (seed, finished), budget, interrupted, progress)
                 .map(|needed| in_whole_run(recording, &needed)),
         };
         Some(match needed {

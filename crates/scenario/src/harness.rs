@@ -1,6 +1,6 @@
 //! Rejects the parts of a scenario that need something which its nodes do not have.
 
-use crate::{Problem, ScenarioFile};
+use crate::{NodeKind, Problem, ScenarioFile};
 use splitbrain_core::node::external::NamedAction;
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Harness, Nanos};
@@ -9,21 +9,21 @@ use splitbrain_engine::config::Transport;
 use splitbrain_engine::faults::declared::{Fault, Kind, Request, Target, check_pattern};
 use splitbrain_engine::overrides::Draw;
 
-pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
+pub(crate) fn problems(file: &ScenarioFile, harness: &Harness, kind: NodeKind) -> Vec<Problem> {
     let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
     let unseen = unseen.map(|why| Problem::at("expect.leader-within", why));
-    [impossible_fault(file, harness), unseen, unknown_log_line(file, harness), foreign_operation(file, harness)]
+    let (fault, log_line) = (impossible_fault(file, harness, kind), unknown_log_line(file, harness, kind));
+    [fault, unseen, log_line, foreign_operation(file, harness), impossible_delivery(file, kind)]
         .into_iter()
-        .chain([impossible_delivery(file, harness)])
         .flatten()
         .collect()
 }
 
 /// Reports the first key about the travel of messages that can have no effect.
-fn impossible_delivery(ScenarioFile { network, run, .. }: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+fn impossible_delivery(ScenarioFile { network, run, .. }: &ScenarioFile, kind: NodeKind) -> Option<Problem> {
     let is_tcp = network.transport == Transport::Tcp;
     let changed_message = run.draws.iter().position(|draw| matches!(draw, Draw::Message { .. }));
-    let (key, why) = match (harness.runs_servers, changed_message) {
+    let (key, why) = match (kind.makes_connections, changed_message) {
         (true, _) if network.forward => ("network.forward".into(), "real servers decide that: leave it out"),
         (true, _) if network.duplex => ("network.duplex".into(), "real servers decide that: leave it out"),
         (true, _) if !network.second_connection.is_empty() => {
@@ -43,18 +43,17 @@ fn impossible_delivery(ScenarioFile { network, run, .. }: &ScenarioFile, harness
 }
 
 /// Reports the first fault that can never occur in these surroundings.
-fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
-    let has_programs = harness.runs_servers || harness.has_processes;
+fn impossible_fault(file: &ScenarioFile, harness: &Harness, kind: NodeKind) -> Option<Problem> {
     file.faults.iter().enumerate().find_map(|(place, fault)| {
         let key = format!("faults[{place}].{}", fault.kind.word());
-        if matches!(fault.kind, Kind::Kill(_)) && !has_programs && file.network.transport != Transport::Tcp {
+        if matches!(fault.kind, Kind::Kill(_)) && !kind.has_processes && file.network.transport != Transport::Tcp {
             let why = format!(
                 "only `servers` and `maelstrom` have processes to kill: expected `crash` for `{}`",
                 file.protocol
             );
             return Some(Problem::at(key, why));
         }
-        if matches!(&fault.kind, Kind::Crash(crash) if crash.choice.is_some()) && !has_programs {
+        if matches!(&fault.kind, Kind::Crash(crash) if crash.choice.is_some()) && !kind.has_processes {
             let why = format!("only `servers` and `maelstrom` have files: expected `unsynced` for `{}`", file.protocol);
             return Some(Problem::at(format!("{key}.choice"), why));
         }
@@ -62,7 +61,7 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
             let why = format!("`{}` has no administrator that could want other members", file.protocol);
             return Some(Problem::at(key, why));
         }
-        if let Some(problem) = impossible_on_machine(fault, harness, &key) {
+        if let Some(problem) = impossible_on_machine(fault, harness, kind, &key) {
             return Some(problem);
         }
         let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));
@@ -70,8 +69,8 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     })
 }
 
-fn impossible_on_machine(fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
-    if fault.kind.needs_servers() && !harness.runs_servers {
+fn impossible_on_machine(fault: &Fault, harness: &Harness, kind: NodeKind, key: &str) -> Option<Problem> {
+    if fault.kind.needs_servers() && !kind.takes_orders {
         return Some(Problem::at(key, "only the protocol `servers` has this fault"));
     }
     let Kind::Action(wanted) = &fault.kind else { return None };
@@ -144,7 +143,7 @@ fn why_missing(target: Target, harness: &Harness) -> Option<String> {
 }
 
 /// Finds a fact that names an unknown pattern of the log, or an unknown action. A limit on it would always hold.
-fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+fn unknown_log_line(file: &ScenarioFile, harness: &Harness, kind: NodeKind) -> Option<Problem> {
     let mut patterns = Vec::new();
     for (key, list) in [("reaches", &file.expect.reaches), ("at-most", &file.expect.at_most)] {
         patterns.extend(list.iter().enumerate().map(|(place, pattern)| (format!("expect.{key}[{place}]"), pattern)));
@@ -157,7 +156,7 @@ fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     }
 
     let actions: Vec<&str> = harness.abilities.actions.iter().map(|action| action.name.as_str()).collect();
-    for (key, pattern) in patterns.iter().filter(|_| harness.runs_servers) {
+    for (key, pattern) in patterns.iter().filter(|_| kind.takes_orders) {
         let mut named = pattern.fields.iter().filter(|(field, _)| field == "action");
         if let Some((_, name)) = named.find(|(_, name)| !actions.contains(&name.trim_matches('"'))) {
             return Some(Problem::at(key, unknown("action", name, &actions)));
@@ -165,7 +164,7 @@ fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     }
 
     let known: Vec<&str> = harness.logged.iter().map(String::as_str).collect();
-    for (key, pattern) in patterns.into_iter().filter(|(_, pattern)| harness.runs_servers && pattern.fact == "Logged") {
+    for (key, pattern) in patterns.into_iter().filter(|(_, pattern)| kind.has_own_checks && pattern.fact == "Logged") {
         if known.is_empty() {
             return Some(Problem::at(key, "`Logged` never occurs: expected a pattern of your own in `config.facts`"));
         }

@@ -5,7 +5,7 @@
 
 mod predates;
 
-use crate::{Prepared, Scenario, ScenarioFile, Seed, VerdictKind};
+use crate::{Prepared, Runnable, Scenario, ScenarioFile, Seed, VerdictKind};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{FormerBehaviour, Revision};
 use splitbrain_engine::erased::AnyOp;
@@ -96,9 +96,11 @@ impl Prepared {
     pub(crate) fn migrated(self) -> Self {
         match &self.schedule {
             // The protocol of servers is their own code, and the timers in a schedule need their machine.
-            Some(_) if self.runs_servers() && self.scenario.file.written_by().is_some() => self.with_former_engine(),
+            Some(_) if self.kind().has_drivers && self.scenario.file.written_by().is_some() => {
+                self.with_former_engine()
+            }
             _ if self.scenario.file.lenient => self,
-            Some(_) if self.protocol().is_external => self,
+            Some(_) if !self.kind().has_former_behaviours => self,
             Some(_) => self.with_best_fit(),
             None => self.with_recorded_digest(),
         }
@@ -106,7 +108,7 @@ impl Prepared {
 
     /// Iterates over the former behaviours of the protocol, beginning with those that differ least.
     fn former_behaviours(&self) -> impl Iterator<Item = FormerBehaviour> + use<> {
-        let of_parts = (!self.protocol().is_external).then_some(FORMER_PARTS);
+        let of_parts = self.kind().has_former_behaviours.then_some(FORMER_PARTS);
         of_parts.into_iter().chain(self.protocol().former_behaviours.iter().copied())
     }
 
@@ -135,20 +137,16 @@ impl Prepared {
             "a slow node answers at once, and rests afterwards"
         } else if file.faults.len() > 1 || file.faults.iter().any(repeats) {
             "a fault can cut another one short"
-        } else if self.runs_servers() {
+        } else if self.kind().has_drivers {
             "the start of a driver and `gettimeofday` take turns"
-        } else if file.faults.iter().any(is_for_follower) && !self.protocol().is_external {
+        } else if file.faults.iter().any(is_for_follower) && self.kind().has_former_behaviours {
             "a `follower` can be any node but the leader"
-        } else if self.protocol().is_external && file.faults.iter().any(|fault| matches!(fault.kind, Kind::Crash(_))) {
+        } else if self.kind().has_files && file.faults.iter().any(|fault| matches!(fault.kind, Kind::Crash(_))) {
             "a crash loses all changes that wait for `disk.sync`"
         } else {
             return None;
         };
         Some(FormerBehaviour { revision: Revision::Fourth, difference, is_mistake: false })
-    }
-
-    fn runs_servers(&self) -> bool {
-        self.protocol().is_external && self.config.harness(self.scenario.file.nodes).runs_servers
     }
 
     /// Returns whether an earlier release has saved this scenario with a seed, for example as a branch.
@@ -172,11 +170,11 @@ impl Prepared {
         };
 
         // To compare digests, the nodes must be able to start.
-        let can_run = !self.protocol().is_external || self.scenario.needs_programs && self.is_saved_by_release();
+        let can_run = !self.kind().needs_programs || self.scenario.needs_programs && self.is_saved_by_release();
         let is_fifth = self.scenario.file.written_by() == Some(Revision::Fifth);
         let engines = [self.fifth_engine(), self.fourth_engine().filter(|_| !is_fifth)];
         let of_engine: Vec<FormerBehaviour> = engines.into_iter().flatten().filter(|_| can_run).collect();
-        if of_engine.is_empty() && self.protocol().is_external {
+        if of_engine.is_empty() && !self.kind().has_former_behaviours {
             return self;
         }
 
@@ -196,7 +194,7 @@ impl Prepared {
 
     /// Selects the engine of earlier releases, unless the seed gives the same run without it.
     fn with_former_engine(mut self) -> Self {
-        let seed = self.scenario.file.seed.filter(|_| !self.protocol().is_external && self.former_engine().is_some());
+        let seed = self.scenario.file.seed.filter(|_| self.kind().is_cheap_to_repeat && self.former_engine().is_some());
         let digest = |prepared: &Self| seed.map(|Seed(seed)| prepared.run_from(seed, false).summary.digest);
 
         let current = digest(&self);
@@ -214,8 +212,8 @@ impl Prepared {
         let is_as_written = overrides.is_empty() && drawn.is_none() && !is_variant;
         let expects_failure = file.expect.violates.is_some() || file.expect.stalls.is_some();
         let (Some(Seed(seed)), Some(former)) = (file.seed, self.fourth_engine()) else { return self };
-        if !is_as_written || !expects_failure || self.protocol().is_external || !predates::fifth_release(&self.scenario)
-        {
+        let can_compare = is_as_written && expects_failure && self.kind().is_cheap_to_repeat;
+        if !can_compare || !predates::fifth_release(&self.scenario) {
             return self;
         }
 

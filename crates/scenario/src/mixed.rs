@@ -143,7 +143,7 @@ impl Configured for Mixed {
     fn harness(&self, nodes: u32) -> Harness {
         let mut harness = self.configs[0].harness(nodes);
         harness.executables = self.union(|config| config.harness(nodes).executables);
-        if harness.runs_servers {
+        if self.protocol().kind_in(&harness).has_programs_per_node {
             harness.abilities.missing_programs = self.union(|config| config.harness(nodes).abilities.missing_programs);
         }
         harness

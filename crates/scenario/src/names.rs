@@ -3,7 +3,7 @@
 
 use crate::expect::ONLY_IF_NAMED;
 use crate::protocol::{Configured, ProtocolType};
-use crate::{Expect, Problem, Scenario, ScenarioFile};
+use crate::{Expect, NodeKind, Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Harness, Nanos, PlantedBug, predates_bug_counts};
@@ -50,9 +50,9 @@ impl Vocabulary {
     }
 
     /// Adds what the configuration has chosen.
-    pub fn within(self, harness: &Harness) -> Self {
+    pub fn within(self, harness: &Harness, kind: NodeKind) -> Self {
         let operations = harness.abilities.operations.map_or(self.operations, |chosen| chosen.mixed);
-        Vocabulary { operations, has_own_checks: harness.runs_servers, ..self }
+        Vocabulary { operations, has_own_checks: kind.has_own_checks, ..self }
     }
 }
 

@@ -1,8 +1,8 @@
 //! Converts the `network` section of a scenario to a model of each link. Resolves zones and overrides, and turns
 //! latency distributions into tables.
 
-use crate::Problem;
 use crate::quantiles::resolve;
+use crate::{NodeKind, Problem};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Harness, Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
@@ -35,9 +35,9 @@ impl crate::ScenarioFile {
         is_unused.then(|| format!(r#"{} {verb} no effect without "transport": "tcp""#, stated.join(" and ")))
     }
 
-    /// Returns whether the links carry packets. Real servers make their own connections, whatever the transport is.
-    pub fn has_tcp(&self, harness: &Harness) -> bool {
-        self.network.transport == Transport::Tcp || harness.runs_servers
+    /// Returns whether the links carry packets.
+    pub fn has_tcp(&self, kind: NodeKind) -> bool {
+        self.network.transport == Transport::Tcp || kind.makes_connections
     }
 }
 

@@ -140,7 +140,7 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
         let only = if config.survives_crashes() { "faults of clocks" } else { "crashes" };
         return Err(unfit(format!("it has only {only}, and the configuration rules them out")));
     }
-    let skips = protocol.is_external && faults.iter().any(Result::is_ok);
+    let skips = protocol.kind().skips_unfit_faults && faults.iter().any(Result::is_ok);
     // Even without failures, an administrator goes on working.
     let fits = |written: &&Value| !plan.faults.is_empty() || written.get("action").is_some();
     let of_scenario = harness.abilities.planned_faults.iter().filter(fits).map(fault).filter(Result::is_ok);

@@ -77,10 +77,10 @@ impl Prepared {
         if scenario.is_whole() {
             found.extend(add_failures(&mut scenario.file, protocol.family, members).err());
         }
-        let file = &scenario.file;
-        let vocabulary = Vocabulary::of(protocol).within(&harness);
+        let (file, kind) = (&scenario.file, protocol.kind_in(&harness));
+        let vocabulary = Vocabulary::of(protocol).within(&harness, kind);
         // The configuration of servers decides which names exist.
-        if config.is_some() || !protocol.is_external {
+        if config.is_some() || !kind.needs_programs {
             check_names(&scenario, &vocabulary, &mut found);
         }
         check_survivors(file, config.as_deref(), &mut found);
@@ -92,7 +92,7 @@ impl Prepared {
         let family = protocol.family.with_leaders(harness.leaders.as_ref().or(assumed.as_ref()));
         check_faults(&scenario, protocol, &harness, &family, &mut found);
         if config.is_some() {
-            found.extend(crate::harness::problems(file, &harness));
+            found.extend(crate::harness::problems(file, &harness, kind));
             found.extend(crate::open_load::problem(file, &harness));
         }
         let limits = crate::limits::parse(file, &protocol.measures(), &mut found);
@@ -308,13 +308,13 @@ fn parse_lines(
     harness: &Harness,
     found: &mut Vec<Problem>,
 ) -> Vec<Line<AnyOp>> {
+    let takes_orders = protocol.kind_in(harness).takes_orders;
     let (mut parsed, mut wrong) = (Vec::new(), Vec::new());
     for (place, line) in lines.iter().enumerate() {
         let key = format!("schedule[{place}]");
         match catch_panic(|| schedule::parse_with(line, file.nodes, protocol.parse_op)) {
             Ok(Ok(Line { what: schedule::ScheduleStep::Order(_, order), .. }))
-                if harness.runs_servers
-                    && let Err(why) = crate::harness::check_order(order, harness) =>
+                if takes_orders && let Err(why) = crate::harness::check_order(order, harness) =>
             {
                 wrong.push(Problem::at(key, why));
             }
@@ -326,7 +326,7 @@ fn parse_lines(
     found.append(&mut wrong);
 
     // Another protocol may have a timer with such a name.
-    if harness.runs_servers {
+    if takes_orders {
         crate::migration::convert_orders(&mut parsed);
     }
     parsed

@@ -1,5 +1,6 @@
 //! A protocol as plain data and a trait object, so that loading and judging scenarios is compiled only once.
 
+use crate::NodeKind;
 use crate::load::{ReadError, read};
 use serde_json::{Map, Value};
 use splitbrain_core::node::{
@@ -24,7 +25,7 @@ pub struct ProtocolType {
     pub(crate) members: Option<MemberKeys>,
     pub(crate) complete_config: fn(&mut Map<String, Value>, u32),
     pub(crate) derive_config: Derive,
-    /// See [`Protocol::IS_EXTERNAL`].
+    /// See [`Protocol::IS_EXTERNAL`]. Decisions come from [`ProtocolType::kind`].
     pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
     /// See [`Protocol::NODE_OPTIONS`].
@@ -44,6 +45,16 @@ pub struct ProtocolType {
 }
 
 impl ProtocolType {
+    /// Returns the kind of its nodes in this harness.
+    pub(crate) fn kind_in(&self, harness: &Harness) -> NodeKind {
+        NodeKind::of(self.is_external, harness)
+    }
+
+    /// Returns the kind of its nodes, as far as it is known without a configuration.
+    pub fn kind(&self) -> NodeKind {
+        NodeKind::without_config(self.is_external)
+    }
+
     /// Describes the protocol `N`.
     pub const fn of<N: Protocol<Family: FamilySpec>>() -> &'static Self {
         &const {

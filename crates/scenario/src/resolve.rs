@@ -53,7 +53,7 @@ impl Scenario {
             self.read_pending_faults(protocol);
         }
         config::respell_names(&mut self.file, protocol);
-        if protocol.is_external {
+        if protocol.kind().needs_programs {
             found.extend(programs::rename_keys(&mut self.file, protocol).err());
             host::keep_real_cpu(&mut self.file);
         } else {
@@ -70,7 +70,7 @@ impl Scenario {
         let (file, pending) = (&self.file, std::mem::take(&mut self.unresolved.faults));
         let mut complete = file.clone();
         complete.faults.clear();
-        if protocol.is_external {
+        if protocol.kind().needs_programs {
             _ = programs::rename_keys(&mut complete, protocol);
         }
         let config = checked_config(protocol, &complete, &mut Vec::new());

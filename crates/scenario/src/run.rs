@@ -91,8 +91,7 @@ impl Prepared {
         let limits = |is_needed: fn(&Metric) -> bool| self.limits.iter().any(|limit| is_needed(&limit.metric));
         blueprint.counts_losses = options.counts_losses || limits(Metric::counts_losses);
         blueprint.tells_story = options.story || limits(|metric| matches!(metric, Metric::OfFamily(_)));
-        // A run of programs begins again when it finds a yield point, and a sink cannot take anything back.
-        if !self.is_external() {
+        if self.protocol().kind().streams_trace {
             blueprint.line_sink = options.line_sink.take();
         }
 
@@ -258,8 +257,7 @@ impl Prepared {
     fn delivery(&self) -> Delivery {
         let NetworkConfig { transport, user_timeout, duplex, forward, processing, .. } = self.scenario.file.network;
         let second_connection = self.scenario.file.network.second_connection.clone();
-        // Real servers make their own connections.
-        let is_tcp = transport == Transport::Tcp && !self.harness().runs_servers;
+        let is_tcp = transport == Transport::Tcp && !self.kind().makes_connections;
         Delivery { is_tcp, user_timeout, is_duplex: duplex, second_connection, forwards: forward, processing }
     }
 

@@ -2,7 +2,9 @@
 
 use crate::prepared::roles_in;
 use crate::run::AnyRun;
-use crate::{Observations, Parting, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict};
+use crate::{
+    NodeKind, Observations, Parting, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict,
+};
 use splitbrain_core::node::monitor::Progress;
 use splitbrain_core::node::{Harness, Nanos, Need, NodeRole};
 use splitbrain_core::spec::history::Operation;
@@ -90,8 +92,12 @@ pub trait Runnable: Seeded {
     fn config(&self) -> serde_json::Value;
     /// Returns the time after which a node considers a silent node dead.
     fn base_timeout(&self) -> Nanos;
-    /// Returns [`Protocol::IS_EXTERNAL`](splitbrain_core::node::Protocol::IS_EXTERNAL).
+    /// Returns [`Protocol::IS_EXTERNAL`](splitbrain_core::node::Protocol::IS_EXTERNAL), for the facade.
     fn is_external(&self) -> bool;
+    /// Returns the decisions that depend on what the nodes run.
+    fn kind(&self) -> NodeKind {
+        NodeKind::of(self.is_external(), &self.harness())
+    }
     /// Returns [`Protocol::may_differ`](splitbrain_core::node::Protocol::may_differ).
     fn may_differ(&self) -> bool;
     /// Returns [`Protocol::harness`](splitbrain_core::node::Protocol::harness).
@@ -114,7 +120,7 @@ pub trait Runnable: Seeded {
     fn takes_open_load(&self) -> bool;
     /// Returns the requests of `seed` under an open load; `None` if the scenario takes none.
     fn under_open_load(&self, seed: u64, deadline: Nanos) -> Option<Requests>;
-    /// Starts the nodes once without faults if they [run servers](Harness::runs_servers). See
+    /// Starts the nodes once without faults if they [need it](NodeKind::needs_trial_start). See
     /// [`RunOptions::progress`].
     ///
     /// # Errors
@@ -164,7 +170,7 @@ impl Runnable for Prepared {
         let measured = measure.and_then(|(name, arguments)| {
             let place = self.measures().iter().position(|measure| measure.name == name)?;
             Some(match history.sample(place, arguments) {
-                Sample::Nothing if !self.is_external() => self.run_with_story(seed, false).1.sample(place),
+                Sample::Nothing if self.kind().is_cheap_to_repeat => self.run_with_story(seed, false).1.sample(place),
                 sample => sample,
             })
         });
@@ -271,7 +277,7 @@ impl Runnable for Prepared {
     }
 
     fn try_start(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {
-        if self.harness().runs_servers { self.run_trial(progress) } else { Ok(()) }
+        if self.kind().needs_trial_start { self.run_trial(progress) } else { Ok(()) }
     }
 }
 

@@ -5,7 +5,7 @@
 //! the seed and the name of the property, so a new feature changes no other draw.
 
 mod conditions;
-mod scale;
+pub(crate) mod scale;
 
 use crate::{
     Finished, Parting, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
@@ -78,7 +78,7 @@ impl Swarm {
                 return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
             }
         }
-        let scale = Scale::of(&*plain);
+        let scale = plain.kind().scale;
         Ok(Swarm { scale, plain: plain.into(), scenario, choices, prepare, signs: &[] })
     }
 

@@ -51,7 +51,7 @@ impl Prepared {
         if is_written && self.has_idle_clients() {
             warnings.push(self.without_effect("workload.clients", "`workload.rate` replaces the clients"));
         }
-        if is_written && self.protocol().is_external {
+        if is_written && self.protocol().kind().has_files {
             warnings.extend(self.unused_fates(abilities.keeps_all_writes));
         }
         warnings

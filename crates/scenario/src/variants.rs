@@ -75,7 +75,7 @@ pub(crate) fn with_variants(
 
 /// Checks that this host has the programs of a valid configuration. Returns the key of a missing one, and the reason.
 fn check_programs(config: &dyn Configured, scenario: &Scenario) -> Result<(), (&'static str, String)> {
-    if !scenario.needs_programs || !config.protocol().is_external {
+    if !scenario.needs_programs || !config.protocol().kind().needs_programs {
         return Ok(());
     }
     config.harness(scenario.file.nodes).abilities.missing_programs.into_iter().next().map_or(Ok(()), Err)

@@ -85,7 +85,7 @@ impl Stored<'_> {
         let mut moved = moved(file).into_iter().filter_map(|(how, file)| Some((how, load(&file)?))).peekable();
         let mut seeds = (1..=seeds).map(|step| self.seed.wrapping_add(step)).peekable();
         let cut_short =
-            ending_at_last_fault(file).filter(|_| ready.harness().runs_servers).and_then(|file| load(&file));
+            ending_at_last_fault(file).filter(|_| ready.kind().shrinks_by_time).and_then(|file| load(&file));
         let mut fails = |ready: &dyn Runnable, seed, how| {
             self.note(ready, seed, &ready.run(seed, false).summary, how, &mut findings) || interrupt::is_set()
         };

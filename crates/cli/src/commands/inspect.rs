@@ -115,7 +115,7 @@ fn check(opened: &Opened, args: &InspectArgs) -> Result<(), Failure> {
     no_seed_for_a_schedule(scenario, args.run.seed.is_some())?;
     let origin = &scenario.origin;
 
-    if !ready.is_external() {
+    if !ready.kind().needs_programs {
         return Err(Failure::Bad(format!("{origin} runs no real programs: `view` shows the states of its nodes")));
     }
     if ready.harness().warning.is_some() {

@@ -35,7 +35,7 @@ pub(crate) fn run(catalog: &Catalog, sources: &[&Source], args: &NewArgs) -> Res
     let name = args.protocol.as_deref().or(usual.map(|entry| entry.name)).unwrap_or("raft");
     let Some(entry) = splitbrain_registry::named(entries, name) else { return copy(catalog, name, args) };
     let name = entry.name;
-    if entry.is_external() && !args.experiment && catalog.file(&Path::new(SERVERS).join(name)).is_some() {
+    if entry.kind().needs_programs && !args.experiment && catalog.file(&Path::new(SERVERS).join(name)).is_some() {
         return copy(catalog, &format!("{SERVERS}/{name}"), args);
     }
 
@@ -98,7 +98,7 @@ fn changed(catalog: &Catalog, text: String, args: &NewArgs) -> Result<String, Fa
     let scenario = Scenario::parse_so_far(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
     let entry = splitbrain_registry::find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
     // An external program need not be installed yet.
-    if !entry.is_external() || scenario.file.config.contains_key("bugs") {
+    if !entry.kind().needs_programs || scenario.file.config.contains_key("bugs") {
         entry.load(scenario).map_err(Failure::Scenario)?;
     }
 

@@ -21,10 +21,6 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// The number of other seeds in the search, for real programs and for models.
-const SEEDS_OF_PROGRAMS: u64 = 20;
-const SEEDS_OF_MODELS: u64 = 200;
-
 /// Another distribution differs in every library.
 const DIFFERENCES_SHOWN: usize = 8;
 
@@ -235,7 +231,7 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Re
     }
 
     replayed.details.extend((file.engine != ENGINE).then(|| format!("; found by {}", file.engine)));
-    let had_other_tcp = opened.ready.harness().runs_servers && opened.scenario.predates_model_of_tcp();
+    let had_other_tcp = opened.ready.kind().makes_connections && opened.scenario.predates_model_of_tcp();
     if had_other_tcp && finished.summary.digest != file.digest {
         replayed.details += "; its release had a TCP without fast retransmission and congestion window";
     }
@@ -291,7 +287,7 @@ struct Recorded<'a> {
 fn judge(opened: &Opened, stored: &Stored, run: &Finished, seeds: Option<u64>, recorded: Option<Recorded>) -> Replayed {
     let seeds = match opened.scenario.file.schedule {
         Some(_) => 0,
-        None => seeds.unwrap_or(if opened.ready.is_external() { SEEDS_OF_PROGRAMS } else { SEEDS_OF_MODELS }),
+        None => seeds.unwrap_or(opened.ready.kind().replay_seeds),
     };
     let findings =
         stored.search(&*opened.ready, &run.summary, seeds, &|file| load(opened.entry, &opened.scenario, file));

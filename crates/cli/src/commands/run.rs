@@ -132,7 +132,7 @@ fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Fa
     }
     no_seed_for_a_schedule(&opened.scenario, args.seed.is_some() || args.seeds.is_some())?;
     if args.show.contains(&Shown::Places)
-        && (!opened.ready.harness().runs_servers || opened.scenario.file.schedule.is_some())
+        && (!opened.ready.kind().has_places || opened.scenario.file.schedule.is_some())
     {
         return Err(Failure::Bad("--show places needs the protocol `servers`, and no schedule".to_owned()));
     }

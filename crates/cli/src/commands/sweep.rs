@@ -180,7 +180,7 @@ fn one(
     let (id, seeds, is_shard) = (&opened.scenario.id, swept.seeds(args), session.is_shard());
     let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
     // Shards must agree on where they can stop.
-    let is_slow = opened.ready.is_external() && !is_shard;
+    let is_slow = !opened.ready.kind().is_cheap_to_repeat && !is_shard;
     let work = Work {
         ready: opened.seeded(),
         expect: &opened.scenario.file.expect,

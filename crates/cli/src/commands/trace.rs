@@ -79,7 +79,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
 
 /// Writes the packets that the nodes send, or all at the interfaces of some nodes.
 fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listening) -> Result<u8, Failure> {
-    if !ready.harness().runs_servers {
+    if !ready.kind().makes_connections {
         return Err(Failure::Bad("--format pcap: only the protocol `servers` has packets".to_owned()));
     }
     if args.out.is_none() && prints_to_terminal() {

@@ -78,7 +78,7 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         crate::shared::read::Kind::KEYS_OF_EXPERIMENTS.into_iter().find_map(with).unwrap_or(Failure::Scenario(error))
     })?;
     // The variants of a swarm may use an option that the scenario itself does not. Programs keep their options.
-    if opened.swarm.is_none() || opened.entry.is_external() {
+    if opened.swarm.is_none() || !opened.entry.kind().varies_config {
         opened.ready.warnings().into_iter().for_each(warn_once);
     }
     if let Some(restored) = host::restored(&*opened.ready).filter(|_| catalog.progress.is_some()) {
@@ -150,7 +150,7 @@ pub(crate) fn playable(scenario: &Scenario, finished: &Finished) -> Result<(), F
 
 /// Does the same for a scenario that has not run yet.
 pub(crate) fn check_schedule(opened: &Opened) -> Result<(), Failure> {
-    if opened.scenario.file.schedule.is_none() || opened.ready.is_external() {
+    if opened.scenario.file.schedule.is_none() || !opened.ready.kind().is_cheap_to_repeat {
         return Ok(());
     }
     playable(&opened.scenario, &opened.ready.run(0, false))

@@ -105,7 +105,7 @@ pub(crate) fn shrink_seed(
     let mut smallest = shrink(&load, start, by_steps, &mut progress);
     smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
     smallest.notes.extend(required(entry, &failed.reason.check));
-    if !entry.is_external() {
+    if entry.kind().varies_config {
         drop_needless_settings(&load, &mut smallest.file);
         let settings = shrunk::settings(&smallest.file);
         smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
@@ -180,7 +180,7 @@ fn phrase(evidence: &str) -> Option<String> {
 
 fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) -> Smallest {
     let interrupted = interrupt::flag();
-    if start.file.schedule.is_none() && load(&start.file).is_some_and(|ready| ready.harness().runs_servers) {
+    if start.file.schedule.is_none() && load(&start.file).is_some_and(|ready| ready.kind().shrinks_by_time) {
         return with_fixed_times(load, start, progress);
     }
     let simple = match start.file.schedule {

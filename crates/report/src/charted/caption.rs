@@ -126,7 +126,7 @@ fn disturbances(experiment: &Experiment) -> Vec<String> {
 
     let scenarios: Vec<&ScenarioFile> = experiment.points.iter().map(|point| &point.ready.scenario().file).collect();
     parts.extend(losses(&scenarios));
-    let has_tcp = |point: &Point| point.ready.scenario().file.has_tcp(&point.ready.harness());
+    let has_tcp = |point: &Point| point.ready.scenario().file.has_tcp(point.ready.kind());
     let series = experiment.points.iter().map(|point| (&*experiment.file.series[point.series].name, has_tcp(point)));
     if !losses(&scenarios).is_empty() || experiment.points.iter().any(has_tcp) {
         parts.push(transport(&Vec::from_iter(series)));

@@ -11,9 +11,6 @@ use splitbrain_registry::Entry;
 use splitbrain_scenario::{Runnable, Scenario, ScenarioError, SeedRange};
 use splitbrain_search::branches::{Branches, Fork, FutureHunt, Outcome, Recorded, branches};
 
-/// The number of futures of a model in one request. The page asks again unless its user stops the hunt.
-const FUTURES_AT_ONCE: u64 = 10;
-
 /// All that the page can ask for. Branches count from 0, which is the scenario itself. `now` is in nanoseconds.
 #[derive(Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
@@ -72,7 +69,7 @@ impl Session {
                 fork(branches.intervene_in_words(branch, Nanos(now), &words)?)
             }
             PageRequest::Hunt { branch, now, first } => {
-                let next = u64::from(first) + if self.entry.is_external() { 1 } else { FUTURES_AT_ONCE };
+                let next = u64::from(first) + self.entry.kind().futures_at_once;
                 let seeds = SeedRange { first: first.into(), last: next - 1 };
                 let FutureHunt { passed, undecided, found, .. } = branches.hunt(branch, Nanos(now), seeds)?;
                 json!({ "next": next, "passed": passed, "undecided": undecided, "found": found.map(fork) })
@@ -138,6 +135,6 @@ fn offer(entry: &Entry, ready: &dyn Runnable) -> Value {
     json!({
         "operations": if harness.has_no_clients { &[] } else { operations },
         "bugs": bugs,
-        "has_processes": harness.runs_servers || harness.has_processes,
+        "has_processes": ready.kind().has_processes,
     })
 }

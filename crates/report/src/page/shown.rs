@@ -51,7 +51,8 @@ pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
     let aliases: Map<String, Value> =
         ready.harness().aliases.iter().map(|(node, name)| (node.to_string(), json!(name))).collect();
     // Nothing else on the page says why a shrunk run needs only two votes of five nodes, for example.
-    let shows_settings = scenario.file.schedule.is_some() && scenario.overrides.is_empty() && !ready.is_external();
+    let shows_settings =
+        scenario.file.schedule.is_some() && scenario.overrides.is_empty() && ready.kind().varies_config;
     let changes = if shows_settings { shrunk::settings(&scenario.file) } else { scenario.overrides.clone() };
     json!({
         "scenario": scenario.id,

@@ -72,7 +72,7 @@ impl<'c> Cluster<'c> {
     ) -> Self {
         let family = protocol.family.with_leaders(harness.leaders.as_ref());
         let appointed = harness.leaders.as_ref().and_then(|leaders| leaders.first);
-        let known = Known { family, file, appointed, has_files: protocol.is_external };
+        let known = Known { family, file, appointed, has_files: protocol.kind().has_files };
         Cluster { protocol: Some(known), ..Cluster::with_names(names) }
     }
 

@@ -1,7 +1,6 @@
 //! How large and how harsh the variants of a swarm are, by what the nodes run.
 
 use super::part;
-use crate::Runnable;
 use splitbrain_core::node::Nanos;
 
 pub struct Scale {
@@ -25,7 +24,7 @@ pub struct Scale {
     pub binds: &'static [bool],
 }
 
-const MODELS: Scale = Scale {
+pub const MODELS: Scale = Scale {
     lengths: &[70, 100],
     clients: &[4, 8, 1, 2, 12],
     think: |drawn, _| drawn,
@@ -38,11 +37,11 @@ const MODELS: Scale = Scale {
 };
 
 /// A program was written for one cluster and one kind of client, and each of its steps is slow.
-const PROGRAMS: Scale =
+pub const PROGRAMS: Scale =
     Scale { clients: &[3, 5, 1, 2], think: Nanos::max, varies_cluster: false, strains_clients: false, ..MODELS };
 
 /// The timeouts of real servers are long, so their runs last only a few of them.
-const SERVERS: Scale = Scale {
+pub const SERVERS: Scale = Scale {
     lengths: &[15, 25],
     think: |drawn, timeout| part(drawn.max(part(timeout, 3)), 3).min(timeout * 2),
     has_idle_clients: false,
@@ -53,16 +52,5 @@ const SERVERS: Scale = Scale {
 };
 
 /// Each operation starts a process.
-const COMMANDS: Scale =
+pub const COMMANDS: Scale =
     Scale { think: |drawn, timeout| drawn.clamp(timeout, timeout * 4), has_bursts: false, ..SERVERS };
-
-impl Scale {
-    pub fn of(scenario: &dyn Runnable) -> &'static Scale {
-        match (scenario.is_external(), scenario.harness().runs_servers) {
-            (false, _) => &MODELS,
-            (true, false) => &PROGRAMS,
-            (true, true) if scenario.harness().abilities.runs_commands => &COMMANDS,
-            (true, true) => &SERVERS,
-        }
-    }
-}

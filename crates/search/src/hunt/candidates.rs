@@ -44,7 +44,7 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
         overrides.push("expect.blocks=null".to_owned());
     }
     // Some plans need more nodes than the scenario has. The swarm of a model draws their number anyway.
-    let other_sizes = if entry.is_external() { &[] } else { entry.sizes };
+    let other_sizes = if entry.kind().varies_config { entry.sizes } else { &[] };
 
     // A plan replaces the faults, but not the bugs that they plant.
     let faults = own.declared().file.faults.iter();
@@ -109,7 +109,7 @@ impl ForServers {
     pub fn add_to(candidates: &mut Vec<Candidate>, entry: &Entry, has_failpoints: bool) -> Option<ForServers> {
         let index_of = |name| candidates.iter().position(|candidate| candidate.plan == name);
         let calm = &candidates[index_of(CALM)?].swarm;
-        if !calm.plain().harness().runs_servers || candidates.len() == 1 {
+        if !calm.plain().kind().has_places || candidates.len() == 1 {
             return None;
         }
 

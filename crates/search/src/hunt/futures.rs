@@ -17,10 +17,6 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile, SeedRange, VerdictKind};
 
-/// The number of runs that may go into removing faults, for models and for real programs. A user waits for them.
-const SHRINKING_RUNS: usize = 150;
-const SHRINKING_RUNS_OF_PROGRAMS: usize = 12;
-
 pub(crate) struct Futures<'t> {
     trunk: &'t Trunk,
     past: Vec<Change>,
@@ -62,7 +58,7 @@ impl<'t> Futures<'t> {
         let fails = |future: &Change| self.finish(future, false).is_some_and(|run| failed_check(&run) == Some(check));
         let mut future = self.as_it_happened().filter(fails).unwrap_or_else(|| self.current.clone());
 
-        let runs = if self.trunk.entry.is_external() { SHRINKING_RUNS_OF_PROGRAMS } else { SHRINKING_RUNS };
+        let runs = self.trunk.entry.kind().future_shrinking_runs;
         let mut start = 0;
         let mut size = future.faults.len();
         for _ in 0..runs {

@@ -23,7 +23,7 @@ pub fn parts(load: &Load, failure: &Failure) -> Vec<Part> {
         let failed = same_failures(load, &file, failure, seeds)?;
         Some(Part { name, tried: seeds, failed })
     };
-    without_each(&failure.file, failure.is_external).into_iter().filter_map(part).collect()
+    without_each(&failure.file, !failure.kind().varies_config).into_iter().filter_map(part).collect()
 }
 
 /// Returns the scenario without each of its parts in turn.

@@ -7,7 +7,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_engine::config::NetworkConfig;
 use splitbrain_engine::faults::declared::{Crash, Fault, Kind, RestartDisk};
 use splitbrain_engine::observe::summary::BEYOND_BUDGET;
-use splitbrain_scenario::{Runnable, ScenarioFile, Seed};
+use splitbrain_scenario::{NodeKind, Runnable, ScenarioFile, Seed};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Prepares a scenario. Returns `None` if it is invalid, for example because a fault names a removed node.
@@ -47,20 +47,19 @@ impl Failure {
         })
     }
 
+    pub(super) fn kind(&self) -> NodeKind {
+        NodeKind::without_config(self.is_external)
+    }
+
     /// Returns the seed from which the scenario fails.
     pub fn seed(&self) -> u64 {
         self.file.seed.map_or(0, |Seed(seed)| seed)
     }
 }
 
-/// The maximum number of other seeds that are tried for each kind of change if the old seed does not fail any more.
-const OTHER_SEEDS: u64 = 300;
-/// The same for external programs.
-const EXTERNAL_SEEDS: u64 = 8;
-/// The maximum number of steps that all these runs together may take. Long runs are tried with fewer seeds.
+/// The maximum number of steps that the other seeds of one change may take together, once the old seed no longer fails.
 const OTHER_STEPS: u64 = 150_000;
-/// The maximum number of failures that are tried as schedules, and the maximum number of their steps.
-const ALTERNATIVES: usize = 6;
+/// The maximum number of steps of the failures that are tried as schedules.
 const ALTERNATIVE_STEPS: u64 = 10_000;
 /// The maximum number of faults at fixed times that are easier to understand than a single fault that reacts to events.
 const FROZEN_FAULTS: usize = 3;
@@ -164,10 +163,8 @@ pub(super) fn same_failures(load: &Load, file: &ScenarioFile, before: &Failure, 
 
 /// Returns how many seeds are tried for a changed scenario: fewer if its runs are long.
 pub(super) fn other_seeds(failure: &Failure) -> u64 {
-    if failure.is_external {
-        return EXTERNAL_SEEDS;
-    }
-    (OTHER_STEPS / failure.steps.max(1)).clamp(20, OTHER_SEEDS)
+    let [fewest, most] = failure.kind().shrinking_seeds;
+    (OTHER_STEPS / failure.steps.max(1)).clamp(fewest, most)
 }
 
 /// Returns the failure and similar ones from other seeds, those with the fewest steps first. One that starts longer can
@@ -177,7 +174,7 @@ pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let run = |seed| Failure::of(&failure.file, seed, ready.as_ref());
     let others = (0..other_seeds(&failure)).into_par_iter().filter(|seed| *seed != failure.seed()).filter_map(run);
     let mut found: Vec<Failure> = others.filter(|found| found.reason == failure.reason).collect();
-    let most = if failure.is_external { 1 } else { ALTERNATIVES };
+    let most = failure.kind().shrinking_alternatives;
     found.push(failure);
     found.compact_sort_by_key(|found| (found.steps, found.seed()));
     let mut steps = 0;
@@ -292,10 +289,9 @@ fn disk(failure: &Failure) -> Vec<ScenarioFile> {
     all
 }
 
-/// Removes settings of the protocol, so that their defaults apply, and planted bugs. The settings of an external
-/// program stay: they say what it expects, and without them it would fail for another cause.
+/// Removes settings of the protocol, so that their defaults apply, and planted bugs.
 fn config(failure: &Failure) -> Vec<ScenarioFile> {
-    let settings = failure.file.config.keys().filter(|key| *key != "bugs" && !failure.is_external);
+    let settings = failure.file.config.keys().filter(|key| *key != "bugs" && failure.kind().varies_config);
     let mut all = variants(failure, settings, |file, key| {
         file.config.remove(key);
     });

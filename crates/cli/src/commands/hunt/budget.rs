@@ -12,7 +12,6 @@ use splitbrain_report::table::count;
 use splitbrain_scenario::SeedRange;
 use splitbrain_search::hunt::{FailureKind, Hunt, PlaceCount};
 
-const TIME_OF_SERVERS: Nanos = Nanos::from_secs(600);
 /// The time between two lines of progress in a log file.
 const LOG_INTERVAL: Nanos = Nanos::from_secs(30);
 
@@ -27,11 +26,12 @@ impl Budget {
         // Shards must agree on their seeds, so they have no limit in time.
         let is_merge = matches!(invocation, Invocation::Merge(..));
         let is_spread = is_merge || spread.results.is_some() || spread.on.is_some() || spread.emit.is_some();
+        let usual_time = opened.ready.kind().hunt_time;
         let (count, time) = match time {
             Some(_) => (1_000_000_000, *time),
-            None if seeds.is_some() || !opened.ready.harness().runs_servers => (1000, None),
+            None if seeds.is_some() || usual_time.is_none() => (1000, None),
             None if is_spread => (300, None),
-            None => (1000, Some(TIME_OF_SERVERS)),
+            None => (1000, usual_time),
         };
         Budget { seeds: seeds.unwrap_or(SeedRange { first: 0, last: count - 1 }), time }
     }
@@ -46,7 +46,7 @@ pub fn watch<'a>(
     Budget { time, .. }: Budget,
     quiet: bool,
 ) -> impl FnMut(&Hunt) + 'a {
-    let (id, is_long) = (&opened.scenario.id, time.is_some() || opened.ready.harness().runs_servers);
+    let (id, is_long) = (&opened.scenario.id, time.or(opened.ready.kind().hunt_time).is_some());
     let show = move |progress: &mut Progress, done: u64, details: &str| match time {
         Some(time) => progress.say(&format!("of {time}  {id}: {}{details}", count(done, "seed"))),
         None => progress.count(&format!("{id}{details}"), done, total, "seeds"),

@@ -11,7 +11,7 @@ pub(crate) fn count_losses(ready: &dyn Runnable, seed: u64, finished: &mut Finis
     let has_all_checks = file.expect.except.is_empty() && file.expect.holds.iter().any(|name| name == "all");
     let is_flawless = summary.ending == Ending::Completed && has_all_checks && summary.disk_losses.is_empty();
     // A schedule has no continuation, and the checks of real programs count their losses in any case.
-    if is_flawless || file.schedule.is_some() || ready.is_external() {
+    if is_flawless || file.schedule.is_some() || !ready.kind().is_cheap_to_repeat {
         return None;
     }
 

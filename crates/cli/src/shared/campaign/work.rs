@@ -62,10 +62,9 @@ impl Work<'_> {
     /// Tells a job what the nodes need from their machine.
     pub(super) fn add_requirements(&self, job: &mut Job) {
         let mut programs = BTreeSet::new();
-        for harness in self.parts.iter().filter_map(|part| part.ready).map(Runnable::harness) {
-            // The runs of a program seldom differ exactly if it is under the supervisor.
-            job.needs_namespaces |= harness.runs_servers || (harness.has_processes && harness.seldom_differs);
-            programs.extend(harness.executables.iter().map(|path| portable_name(path)));
+        for ready in self.parts.iter().filter_map(|part| part.ready) {
+            job.needs_namespaces |= ready.kind().needs_namespaces;
+            programs.extend(ready.harness().executables.iter().map(|path| portable_name(path)));
         }
         job.programs = programs.into_iter().collect();
     }
