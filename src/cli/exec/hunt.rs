@@ -8,7 +8,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::node::places::PlaceId;
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_host::disk::{FileSystem, Image};
-use splitbrain_host::exec::{Cut, Ending, Exec, Leftover, Moment, Observer, Ran, Start};
+use splitbrain_host::exec::{Cut, CutPoint, Ending, Exec, Leftover, Observer, Ran, Start};
 use splitbrain_host::log::short;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{Break, Continue};
@@ -81,7 +81,7 @@ fn stop(code: u8, why: &str) -> Stop {
 
 /// A cut of the first run.
 struct Known {
-    moment: Moment,
+    moment: CutPoint,
     changes: u64,
     printed: usize,
 }
@@ -218,9 +218,9 @@ impl Hunt<'_> {
         let mut groups: BTreeMap<Group, Vec<usize>> = BTreeMap::new();
         for (number, cut) in known.iter().enumerate() {
             let group = match &cut.moment {
-                Moment::Before(place) => Group::Place(place.id),
-                Moment::BeforeWriteBack => Group::WriteBack,
-                Moment::AfterEnd => Group::End,
+                CutPoint::Before(place) => Group::Place(place.id),
+                CutPoint::BeforeWriteBack => Group::WriteBack,
+                CutPoint::AfterEnd => Group::End,
             };
             groups.entry(group).or_default().push(number);
         }
@@ -280,9 +280,9 @@ fn failure(Ran { ending, heard, log, .. }: &Ran) -> Option<String> {
 
 fn describe(cut: &Cut, count: usize, leftover: &Leftover) -> Vec<String> {
     let moment = match &cut.moment {
-        Moment::Before(place) => format!("before {place}"),
-        Moment::BeforeWriteBack => "while changes are on their way to the disk".to_owned(),
-        Moment::AfterEnd => "after the program has ended".to_owned(),
+        CutPoint::Before(place) => format!("before {place}"),
+        CutPoint::BeforeWriteBack => "while changes are on their way to the disk".to_owned(),
+        CutPoint::AfterEnd => "after the program has ended".to_owned(),
     };
     let mut lines = vec![format!("cut: {} of {count}, {moment}", cut.number + 1)];
 

@@ -2,7 +2,7 @@
 
 use crate::args::OneRun;
 use clap::Args;
-use splitbrain_core::node::inspection::Moment;
+use splitbrain_core::node::inspection::Breakpoint;
 use splitbrain_core::node::{Nanos, NodeId};
 use std::path::PathBuf;
 
@@ -30,7 +30,7 @@ pub(crate) struct InspectArgs {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Stop {
-    At(Moment),
+    At(Breakpoint),
     Violation,
 }
 
@@ -38,13 +38,13 @@ fn stop(text: &str) -> Result<Stop, String> {
     let count = |digits: &str| digits.trim().parse().ok().filter(|count| *count > 0);
     let moment = match text {
         "violation" => return Ok(Stop::Violation),
-        "end" => Some(Moment::End),
-        "strike" => Some(Moment::Strike(1)),
+        "end" => Some(Breakpoint::End),
+        "strike" => Some(Breakpoint::Strike(1)),
         _ if let Some(digits) = text.strip_prefix("strike") => {
-            count(digits.trim_start_matches(':')).map(Moment::Strike)
+            count(digits.trim_start_matches(':')).map(Breakpoint::Strike)
         }
         // Reports group the digits of a step.
-        _ => count(&text.replace(',', "")).map(Moment::Step).or(text.parse().ok().map(Moment::Time)),
+        _ => count(&text.replace(',', "")).map(Breakpoint::Step).or(text.parse().ok().map(Breakpoint::Time)),
     };
     let expected = "expected a time such as `3.2s`, a step such as `120`, `strike`, `strike:2`, `violation` or `end`";
     moment.map(Stop::At).ok_or_else(|| expected.to_owned())

@@ -11,7 +11,7 @@ use crate::shared::write::{NewFile, outside, write_files};
 use crate::shared::{host, read};
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::host::{HostRecord, Inputs};
-use splitbrain_core::node::inspection::{Errand, Findings, Inspection, Moment};
+use splitbrain_core::node::inspection::{Breakpoint, Errand, Findings, Inspection};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
@@ -89,7 +89,7 @@ fn has_program(record: &HostRecord, program: &str) -> bool {
 /// Explains why a run has stopped after a later step than the requested one.
 fn overrun(inspection: &Inspection, findings: &Findings) -> Option<String> {
     let (before, last) = (inspection.now.get().step, findings.end.step);
-    matches!(inspection.moment, Moment::Step(step) if step < last).then(|| {
+    matches!(inspection.moment, Breakpoint::Step(step) if step < last).then(|| {
         format!("the steps {} to {last} are one event, so the run can stop only after {before} or {last}", before + 1)
     })
 }
@@ -130,12 +130,12 @@ fn check(opened: &Opened, args: &InspectArgs) -> Result<(), Failure> {
 }
 
 /// Returns where the run stops, and the node of its violation. `whole` is the run up to its end, if that is needed.
-fn moment(at: Option<Stop>, whole: Option<&Summary>) -> Result<(Moment, Option<NodeId>), Failure> {
+fn moment(at: Option<Stop>, whole: Option<&Summary>) -> Result<(Breakpoint, Option<NodeId>), Failure> {
     match (at, whole.map(|summary| &summary.ending)) {
         (Some(Stop::At(moment)), _) => Ok((moment, None)),
-        (_, Some(Ending::Violated(violation))) => Ok((Moment::Time(violation.time), violation.node)),
+        (_, Some(Ending::Violated(violation))) => Ok((Breakpoint::Time(violation.time), violation.node)),
         (Some(Stop::Violation), _) => Err(Failure::Bad("--at: this run violates nothing".to_owned())),
-        (None, _) => Ok((Moment::End, None)),
+        (None, _) => Ok((Breakpoint::End, None)),
     }
 }
 
@@ -184,7 +184,7 @@ fn clear(folder: &Path) -> Result<PathBuf, Failure> {
     write_files(&[NewFile::text(folder.join(REPORT), "")]).map(|()| path)
 }
 
-fn check_findings(findings: &Findings, moment: Moment, summary: &Summary) -> Result<(), Failure> {
+fn check_findings(findings: &Findings, moment: Breakpoint, summary: &Summary) -> Result<(), Failure> {
     if let Some(error) = findings.errors.first() {
         return Err(Failure::Bad(error.clone()));
     }
@@ -193,7 +193,7 @@ fn check_findings(findings: &Findings, moment: Moment, summary: &Summary) -> Res
     }
 
     let end = format!("the run ends at {}, after step {}", findings.end.time.rounded(), number(findings.end.step));
-    let strikes = matches!(moment, Moment::Strike(_))
+    let strikes = matches!(moment, Breakpoint::Strike(_))
         .then(|| format!(" and {} of a failpoint", count(findings.strikes, "strike")));
     let why = if let Ending::Undecided(why) = &summary.ending { format!(": {why}") } else { String::new() };
     Err(Failure::Bad(format!("--at: {end}{}{why}", strikes.unwrap_or_default())))

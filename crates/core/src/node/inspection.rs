@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 /// Where a run stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum Breakpoint {
     /// After all steps up to this time.
     Time(Nanos),
     /// After the step with this number.
@@ -25,7 +25,7 @@ pub struct Point {
 }
 
 pub struct Inspection {
-    pub moment: Moment,
+    pub moment: Breakpoint,
     pub nodes: Vec<NodeId>,
     /// An empty folder. Each node writes to one of its own within it.
     pub folder: PathBuf,

@@ -199,7 +199,7 @@ pub(crate) struct LivenessMonitor {
 
 /// The time and the circumstances of a check.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Moment {
+pub(crate) struct Circumstances {
     pub now: Nanos,
     /// The current step, or 0 if it is not known.
     pub step: u64,
@@ -246,7 +246,7 @@ impl LivenessMonitor {
     }
 
     /// Starts a new stable period, or none.
-    pub fn begin(&mut self, period: Option<StablePeriod>, moment: Moment) {
+    pub fn begin(&mut self, period: Option<StablePeriod>, moment: Circumstances) {
         // A node that returns from a fault has not heard from the leader, nor the leader from it.
         let only_shrinks = match (&self.period, &period) {
             (Some(old), Some(new)) => new.only_leader && new.nodes.iter().zip(&old.nodes).all(|(is, was)| is <= was),
@@ -263,7 +263,7 @@ impl LivenessMonitor {
     }
 
     /// Makes the pending checks at the end of a stable period or of the faults.
-    pub fn end(&mut self, waits: Vec<Wait>, moment: Moment) {
+    pub fn end(&mut self, waits: Vec<Wait>, moment: Circumstances) {
         for wait in waits {
             self.waits(wait, moment);
         }
@@ -273,7 +273,7 @@ impl LivenessMonitor {
 
     /// Returns the time from which the protocol must serve clients, which may be in the future. Returns `None` outside
     /// of stable periods.
-    fn serves_since(&self, moment: Moment) -> Option<Nanos> {
+    fn serves_since(&self, moment: Circumstances) -> Option<Nanos> {
         let period = self.period.as_ref().filter(|period| !period.only_leader)?;
         let lag = period.ready.saturating_sub(period.since + self.bounds?.recovery);
         let led = self.led_by(moment).map(|(_, since)| since.max(period.since) + lag);
@@ -286,7 +286,7 @@ impl LivenessMonitor {
     }
 
     /// Names the fault-free nodes and the start of the stable period, for use as evidence.
-    fn circumstances(&self, moment: Moment) -> String {
+    fn circumstances(&self, moment: Circumstances) -> String {
         let Some(period) = &self.period else { return String::new() };
         let named = NodeId::all(period.nodes.len() as u32).filter(|node| period.nodes[node.index()]);
         let who = match period.nodes.len() {
@@ -301,7 +301,7 @@ impl LivenessMonitor {
     }
 
     #[cold]
-    fn find(&mut self, place: usize, evidence: String, moment: Moment) {
+    fn find(&mut self, place: usize, evidence: String, moment: Circumstances) {
         let invariant = LIVENESS[place].name;
         let violation = Violation { invariant, evidence, step: moment.step, time: moment.now, node: None };
         self.found[place] = Some(violation);

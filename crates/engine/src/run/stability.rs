@@ -1,7 +1,7 @@
 //! Detection of stable periods: times in which no fault disturbs a sufficient part of the cluster.
 
 use crate::network::state::Network;
-use crate::observe::liveness::{Moment, StablePeriod};
+use crate::observe::liveness::{Circumstances, StablePeriod};
 use crate::run::World;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::picture::Health;
@@ -12,8 +12,8 @@ const NODES_MAX: usize = 64;
 
 impl World<'_> {
     /// Returns the time and the circumstances for a liveness check.
-    fn moment(&self) -> Moment {
-        Moment { now: self.cluster.now, step: self.cluster.steps, led: self.transport.led() }
+    fn moment(&self) -> Circumstances {
+        Circumstances { now: self.cluster.now, step: self.cluster.steps, led: self.transport.led() }
     }
 
     /// Ends the current stable period after a change of a fault, and starts a new one if possible.

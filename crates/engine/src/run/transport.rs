@@ -22,7 +22,7 @@ use crate::network::latency;
 use crate::network::links::Links;
 use crate::network::model::ClientZone;
 use crate::network::state::Network;
-use crate::observe::liveness::{LivenessMonitor, Moment};
+use crate::observe::liveness::{Circumstances, LivenessMonitor};
 use crate::observe::measures::{Doubts, Measures};
 use crate::observe::trace::Sent;
 use crate::overrides::{Draw, Draws};
@@ -307,7 +307,7 @@ impl Transport for TimedTransport {
             self.doubts.see(now, node, doubt);
         }
         if let Some(obligation) = meaning.obligation {
-            let moment = Moment { now, step: 0, led: self.led() };
+            let moment = Circumstances { now, step: 0, led: self.led() };
             self.liveness.obligation(node, obligation, moment);
         }
         if meaning.leads_group.is_some_and(|change| self.group_leaders.see(node, change)) {
@@ -320,7 +320,7 @@ impl Transport for TimedTransport {
                     self.measures.entered(term);
                 }
                 self.leads_no_more(node, now);
-                self.liveness.note_leader(Moment { now, step: 0, led: self.led() });
+                self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
                 return;
             }
             Some(Leadership::Begins(term)) => term,
@@ -336,7 +336,7 @@ impl Transport for TimedTransport {
                 self.measures.elected(node);
             }
         }
-        self.liveness.note_leader(Moment { now, step: 0, led: self.led() });
+        self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
         self.retry_faults(now);
     }
 

@@ -25,7 +25,7 @@ pub struct Start<'a> {
 
 /// When the power fails.
 #[derive(Clone)]
-pub enum Moment {
+pub enum CutPoint {
     Before(Arc<Place>),
     /// Just before changes become durable without such a call, as through `sync`, `O_SYNC` or their age.
     BeforeWriteBack,
@@ -36,7 +36,7 @@ pub enum Moment {
 pub struct Cut<'a> {
     /// The cuts of a run count from 0. They begin anew if the run does, because a thread spins.
     pub number: usize,
-    pub moment: Moment,
+    pub moment: CutPoint,
     pub time: Nanos,
     /// The standard output until then.
     pub printed: &'a [u8],
@@ -133,7 +133,7 @@ impl Run<'_, '_> {
             if let Some(strike) = strike {
                 // What it has sent stays within the machine.
                 if strike.call.place.call != CallKind::Send {
-                    self.cut(Moment::Before(strike.call.place))?;
+                    self.cut(CutPoint::Before(strike.call.place))?;
                 }
                 self.arm();
                 continue;
@@ -143,7 +143,7 @@ impl Run<'_, '_> {
                 Status::Waits(due) => due.into_iter().chain(self.cache.end_of_next_sync()).min(),
                 Status::NeedsSpace => continue,
                 Status::Ended(exit) => {
-                    self.cut(Moment::AfterEnd)?;
+                    self.cut(CutPoint::AfterEnd)?;
                     return ControlFlow::Continue(Ending::Exited(exit));
                 }
                 Status::Unsupported(why) => return ControlFlow::Continue(Ending::Unsupported(why)),
@@ -195,7 +195,7 @@ impl Run<'_, '_> {
         if self.cache.becomes_durable_until(time) {
             self.note_dirty_pages();
             if self.at_last_cut != (self.cache.changes, self.printed.len()) {
-                self.cut(Moment::BeforeWriteBack)?;
+                self.cut(CutPoint::BeforeWriteBack)?;
             }
         }
 
@@ -208,7 +208,7 @@ impl Run<'_, '_> {
         self.machine.dirty_pages(self.now).into_iter().for_each(|request| self.cache.submit(request, self.now));
     }
 
-    fn cut(&mut self, moment: Moment) -> ControlFlow<()> {
+    fn cut(&mut self, moment: CutPoint) -> ControlFlow<()> {
         self.note_dirty_pages();
         let Run { cache, printed, now, .. } = self;
         let cut = Cut { number: self.cuts, moment, time: *now, printed, changes: cache.changes, cache };

@@ -1,12 +1,12 @@
 //! Obligations: actions that nodes have started and must complete in time.
 
-use super::{IN_DUE_TIME, LivenessMonitor, Moment, StablePeriod};
+use super::{Circumstances, IN_DUE_TIME, LivenessMonitor, StablePeriod};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::family::Obligation;
 
 impl LivenessMonitor {
     /// Registers a new obligation, or that earlier obligations have been met.
-    pub fn obligation(&mut self, node: NodeId, obligation: Obligation, moment: Moment) {
+    pub fn obligation(&mut self, node: NodeId, obligation: Obligation, moment: Circumstances) {
         match obligation {
             Obligation::Made { number, what } => {
                 let known = self.obligations.iter().any(|(known, ..)| *known == number);
@@ -28,14 +28,14 @@ impl LivenessMonitor {
 
     /// Returns whether the disturbance has passed. Before that, another node may already be ahead of the leader, which
     /// makes its obligations obsolete.
-    fn is_calm(&self, moment: Moment) -> bool {
+    fn is_calm(&self, moment: Circumstances) -> bool {
         let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return false };
         let calm_for = moment.now.saturating_sub(period.calm.max(self.leads_since));
         self.leads.is_some() && calm_for.0 / 4 > bounds.due.0
     }
 
     /// Checks whether an obligation is overdue.
-    pub fn check_obligations(&mut self, moment: Moment) {
+    pub fn check_obligations(&mut self, moment: Circumstances) {
         let Some(bounds) = self.bounds else { return };
         let after_faults = self.period.as_ref().map_or(Nanos::ZERO, |period| moment.now.saturating_sub(period.since));
         self.checked[IN_DUE_TIME] += if after_faults > bounds.due { self.obligations.len() as u64 } else { 0 };

@@ -2,8 +2,8 @@
 //! any kind of operation never completes.
 
 use super::{
-    EVERY_KIND_SERVED, Ended, LivenessBounds, LivenessMonitor, Moment, PROGRESS, StablePeriod, THROUGHPUT, Unserved,
-    Wait,
+    Circumstances, EVERY_KIND_SERVED, Ended, LivenessBounds, LivenessMonitor, PROGRESS, StablePeriod, THROUGHPUT,
+    Unserved, Wait,
 };
 use splitbrain_core::node::Nanos;
 
@@ -35,7 +35,7 @@ impl LivenessMonitor {
     }
 
     /// Checks the time that a client has waited so far, or until its operation completed.
-    pub fn waits(&mut self, wait: Wait, moment: Moment) {
+    pub fn waits(&mut self, wait: Wait, moment: Circumstances) {
         let (Some(bounds), Some(period), Some(serves)) = (&self.bounds, &self.period, self.serves_since(moment)) else {
             return;
         };
@@ -60,7 +60,7 @@ impl LivenessMonitor {
     }
 
     /// Registers the end of an operation. For a completed operation, `since` is the start of the client's waiting time.
-    pub fn ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Moment) {
+    pub fn ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Circumstances) {
         let Some(serves) = self.serves_since(moment) else { return };
         if !ended.done && self.nodes().is_some_and(|nodes| !nodes[ended.first.index()]) {
             self.detours[ended.client as usize] += 1;
@@ -78,7 +78,7 @@ impl LivenessMonitor {
         self.look_at_kind(ended, serves, moment);
     }
 
-    fn look_at_throughput(&mut self, moment: Moment) {
+    fn look_at_throughput(&mut self, moment: Circumstances) {
         let (Some(LivenessBounds { average: Some(average), .. }), Some(period)) = (self.bounds, &self.period) else {
             return;
         };
@@ -98,7 +98,7 @@ impl LivenessMonitor {
         }
     }
 
-    fn look_at_kind(&mut self, ended: Ended, serves: Nanos, moment: Moment) {
+    fn look_at_kind(&mut self, ended: Ended, serves: Nanos, moment: Circumstances) {
         let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return };
         let each = bounds.steady + bounds.search(period) + self.deadline;
         self.checked[EVERY_KIND_SERVED] += u64::from(moment.now.saturating_sub(serves) > each);

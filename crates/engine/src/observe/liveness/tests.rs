@@ -42,8 +42,8 @@ fn ms(count: u64) -> Nanos {
     Nanos::from_millis(count)
 }
 
-fn at(now: u64, led: Option<(u32, u64)>) -> Moment {
-    Moment { now: ms(now), step: 7, led: led.map(|(node, since)| (NodeId::new(node), ms(since))) }
+fn at(now: u64, led: Option<(u32, u64)>) -> Circumstances {
+    Circumstances { now: ms(now), step: 7, led: led.map(|(node, since)| (NodeId::new(node), ms(since))) }
 }
 
 fn found(liveness: &LivenessMonitor) -> Vec<&'static str> {

@@ -7,7 +7,7 @@ use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::observe::summary::Ending;
 use crate::run::{Event, TimedRun, interrupt};
-use splitbrain_core::node::inspection::{Inspection, Moment, Point};
+use splitbrain_core::node::inspection::{Breakpoint, Inspection, Point};
 use splitbrain_core::node::{Nanos, NodeId, external};
 use std::rc::Rc;
 
@@ -23,12 +23,12 @@ impl Cluster {
         self.announce_step(&inspection, next);
 
         match inspection.moment {
-            Moment::Time(time) if next > time => {
+            Breakpoint::Time(time) if next > time => {
                 self.now = time.max(self.now);
                 true
             }
-            Moment::Step(step) => self.steps >= step,
-            Moment::Time(_) | Moment::Strike(_) | Moment::End => false,
+            Breakpoint::Step(step) => self.steps >= step,
+            Breakpoint::Time(_) | Breakpoint::Strike(_) | Breakpoint::End => false,
         }
     }
 
@@ -40,10 +40,10 @@ impl Cluster {
     pub fn inspect(&mut self, inspection: &Inspection, nodes: &mut dyn Nodes, transport: &mut dyn Transport) -> bool {
         let end = Point { time: self.now, step: self.steps };
         let is_reached = match inspection.moment {
-            Moment::Time(time) => end.time >= time,
-            Moment::Step(step) => end.step >= step,
-            Moment::Strike(count) => inspection.findings.borrow().strikes >= count,
-            Moment::End => true,
+            Breakpoint::Time(time) => end.time >= time,
+            Breakpoint::Step(step) => end.step >= step,
+            Breakpoint::Strike(count) => inspection.findings.borrow().strikes >= count,
+            Breakpoint::End => true,
         };
         inspection.findings.borrow_mut().end = end;
         inspection.findings.borrow_mut().is_reached = is_reached;
@@ -71,9 +71,9 @@ impl TimedRun<'_> {
         let stopped = Some(Ending::Undecided("stopped for an inspection".to_owned()));
         loop {
             let is_there = match inspection.moment {
-                Moment::Step(step) => self.world.cluster.steps >= step,
-                Moment::Strike(count) => self.faults.machines.strikes(&self.world) >= count,
-                Moment::Time(_) | Moment::End => false,
+                Breakpoint::Step(step) => self.world.cluster.steps >= step,
+                Breakpoint::Strike(count) => self.faults.machines.strikes(&self.world) >= count,
+                Breakpoint::Time(_) | Breakpoint::End => false,
             };
             if let Some(ending) = self.world.ending_so_far().or(stopped.clone().filter(|_| is_there)) {
                 return Some(ending);
@@ -87,8 +87,11 @@ impl TimedRun<'_> {
                 return None;
             }
 
-            let time =
-                if let Moment::Time(time) = inspection.moment { Some(time).filter(|time| *time < end) } else { None };
+            let time = if let Breakpoint::Time(time) = inspection.moment {
+                Some(time).filter(|time| *time < end)
+            } else {
+                None
+            };
             let Some(key) = self.world.transport.queue.pop_key_before(time.map_or(end, |time| time + Nanos(1))) else {
                 self.world.cluster.now = time?.max(self.world.cluster.now);
                 return stopped;
