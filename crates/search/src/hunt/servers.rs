@@ -10,13 +10,12 @@
 //! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
 //! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
 //! | `names` | the places that differ only in a generated name |
-//! | `blows`, `pairs`, `branch` | the faults to try at a place; their tries so far; the run that tries one |
+//! | `faults`, `pairs`, `branch` | the faults to try at a place; their tries so far; the run that tries one |
 //! | `execution` | one run, and those that check its result |
 //! | `crash_states`, `alarms` | restarts of single nodes, as a filter; the runs that confirm their failures |
 //! | `control` | the cause of a failure |
 
 mod alarms;
-mod blows;
 mod branch;
 mod calls;
 mod cluster;
@@ -25,6 +24,7 @@ mod corpus;
 mod coverage;
 mod crash_states;
 mod execution;
+mod faults;
 mod mutation;
 mod names;
 mod pairs;
@@ -37,7 +37,7 @@ use super::strategy::{Strategy, pick};
 use super::{Candidate, ForServers, Found, Hunt};
 use alarms::Alarms;
 use cluster::Cluster;
-use corpus::{Acquaintance, Corpus};
+use corpus::{Corpus, CoverageEntry};
 use serde_json::json;
 use shares::{Episodes, Shares, Turn};
 use splitbrain_core::node::places::PlaceId;
@@ -90,7 +90,7 @@ pub(super) struct Servers<'a> {
     untried: Vec<Vec<Step>>,
     corpus: Corpus,
     /// The corpus at the beginning of this round. What a run does must not depend on the batches.
-    known: SortedMap<PlaceId, Acquaintance>,
+    known: SortedMap<PlaceId, CoverageEntry>,
     shares: Shares,
     /// The kinds of the runs whose results are due.
     turns: VecDeque<Turn>,
@@ -226,7 +226,7 @@ impl Strategy for Servers<'_> {
     }
 
     fn choose(&mut self, _: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
-        self.known = self.corpus.acquaintances();
+        self.known = self.corpus.coverage_entries();
 
         // Runs without power failures still show the other bugs of a check. The other causes cannot be avoided.
         let needs_power = |found: &&Found| matches!(found.cause, Some(Cause { fault: Severity::PowerFailure, .. }));

@@ -1,10 +1,10 @@
 //! Derives a run from an earlier one: a failpoint, and the steps after it that make its damage matter.
 
-use super::blows::Spot;
 use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM};
 use super::corpus::Target;
 use super::coverage::{InjectionPoint, InjectionPoints};
 use super::crash_states::Alarm;
+use super::faults::Position;
 use super::mutation::{Mutation, end_of, start_of};
 use super::steps::{all_but, power_failure};
 use super::{MILLISECOND, in_millis};
@@ -35,17 +35,17 @@ pub struct Strike<'t> {
 }
 
 impl<'t> Strike<'t> {
-    fn of(Target { entry, blow, is_first_try, .. }: &Target<'t>, cluster: &Cluster, draws: &mut Stream) -> Self {
+    fn of(Target { entry, fault, is_first_try, .. }: &Target<'t>, cluster: &Cluster, draws: &mut Stream) -> Self {
         let InjectionPoints { own, sync, later, .. } = &entry.points;
-        let (point, side) = match (blow.spot, sync, later) {
-            (Spot::Before, ..) => (own, Side::Before),
-            (Spot::BeforeNextSync, Some(other), _) | (Spot::Later, _, Some(other)) => (other, Side::Before),
+        let (point, side) = match (fault.position, sync, later) {
+            (Position::Before, ..) => (own, Side::Before),
+            (Position::BeforeNextSync, Some(other), _) | (Position::Later, _, Some(other)) => (other, Side::Before),
             _ => (own, Side::After),
         };
 
-        let action = if blow.action == CrashAll && cluster.nodes == 1 { Crash } else { blow.action };
+        let action = if fault.action == CrashAll && cluster.nodes == 1 { Crash } else { fault.action };
         let random = RANDOM_DISKS.start + draws.below(RANDOM_DISKS.len() as u64) as u32;
-        Strike { point, side, action, disk: if *is_first_try { blow.disk } else { random } }
+        Strike { point, side, action, disk: if *is_first_try { fault.disk } else { random } }
     }
 
     fn fails_read(&self) -> bool {
@@ -75,7 +75,7 @@ impl<'t> Strike<'t> {
 
 /// How a branch lets clients see its damage. Healthy peers would repair it, and clients would soon overwrite it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Sequel {
+enum FollowUp {
     /// See [`majority_with`].
     Majority,
     FinalReads,
@@ -88,7 +88,7 @@ struct Branch<'t> {
     target: &'t Target<'t>,
     cluster: &'t Cluster,
     strike: Strike<'t>,
-    sequel: Sequel,
+    follow_up: FollowUp,
     /// The time from which those steps count.
     start: Nanos,
     brief: Nanos,
@@ -116,8 +116,8 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let mut faults: Vec<Fault> = [branch.failpoint(length)].into_iter().chain(restart).collect();
 
     let mut reads_from = None;
-    let end = match branch.sequel {
-        Sequel::Majority => {
+    let end = match branch.follow_up {
+        FollowUp::Majority => {
             let lag = branch.lag(back, draws);
             // An error loses a single write, which the next one would cover.
             reads_from = (action == Error).then_some(lag.end);
@@ -125,12 +125,12 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
             faults[1..].iter().map(end_of).fold(back, Nanos::max)
         }
         // The call has come later than expected before, so the same branch would miss it again.
-        Sequel::FinalReads if target.entry.misses > 0 && matches!(action, Kill | Crash | CrashAll) => {
+        FollowUp::FinalReads if target.entry.misses > 0 && matches!(action, Kill | Crash | CrashAll) => {
             reads_from = Some(back);
             back + cluster.aftermath()
         }
-        Sequel::FinalReads if restarts => back + MILLISECOND,
-        Sequel::FinalReads | Sequel::Recovery => back + cluster.aftermath(),
+        FollowUp::FinalReads if restarts => back + MILLISECOND,
+        FollowUp::FinalReads | FollowUp::Recovery => back + cluster.aftermath(),
     };
     let own = Mutation { faults, length: end, reads_from, aim: Some(target.aim), ..Mutation::default() };
     derived(&target.entry.job, point.time, own)
@@ -143,30 +143,40 @@ impl<'t> Branch<'t> {
         let few_writes = in_millis(target.entry.pace.unwrap_or_default() * FEW_WRITES).max(brief).min(medium);
 
         let strikes_one = matches!(strike.action, Kill | Crash | Error);
-        let must_show = target.blow.is_prompt || strike.fails_read() && target.is_first_try;
-        let sequel = if strikes_one && cluster.nodes >= 3 && (must_show || pick(&[true, true, false], draws)) {
-            Sequel::Majority
-        } else if target.is_first_try || target.blow.is_prompt || pick(&[true, false], draws) {
-            Sequel::FinalReads
+        let must_show = target.fault.is_prompt || strike.fails_read() && target.is_first_try;
+        let follow_up = if strikes_one && cluster.nodes >= 3 && (must_show || pick(&[true, true, false], draws)) {
+            FollowUp::Majority
+        } else if target.is_first_try || target.fault.is_prompt || pick(&[true, false], draws) {
+            FollowUp::FinalReads
         } else {
-            Sequel::Recovery
+            FollowUp::Recovery
         };
-        Branch { target, cluster, strike, sequel, start: in_millis(strike.latest()), brief, medium, long, few_writes }
+        Branch {
+            target,
+            cluster,
+            strike,
+            follow_up,
+            start: in_millis(strike.latest()),
+            brief,
+            medium,
+            long,
+            few_writes,
+        }
     }
 
     fn outage(&self, draws: &mut Stream) -> Outage {
-        let Branch { target, cluster, strike, sequel, start, brief, medium, long, few_writes } = *self;
+        let Branch { target, cluster, strike, follow_up, start, brief, medium, long, few_writes } = *self;
         let lasting = |length| Outage { length, restart: None };
         let ended_by = |restart| Outage { length: Nanos::ZERO, restart: Some(restart) };
-        let answered = target.entry.points.answered.filter(|_| target.blow.needs_open_write());
+        let answered = target.entry.points.answered.filter(|_| target.fault.needs_open_write());
 
         match strike.action {
             // A write that begins during the outage would come before the final reads.
-            Kill | Crash | CrashAll if sequel == Sequel::FinalReads => lasting(MILLISECOND),
+            Kill | Crash | CrashAll if follow_up == FollowUp::FinalReads => lasting(MILLISECOND),
             Kill | Crash | CrashAll => lasting(pick(&[brief, brief, brief, medium], draws)),
             Error if let Some(answered) = answered => {
                 // Without the nodes that lag, the answer can take longer.
-                let margin = if sequel == Sequel::Majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
+                let margin = if follow_up == FollowUp::Majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
                 let delay = in_millis(answered) - in_millis(strike.point.time) + margin;
                 ended_by(power_failure_after(strike, delay, cluster))
             }
@@ -202,7 +212,7 @@ impl<'t> Branch<'t> {
     /// Returns the time in which the other members of the last majority are cut off. The struck node is up at `back`.
     fn lag(&self, back: Nanos, draws: &mut Stream) -> Range<Nanos> {
         let Branch { target, cluster, strike, start, few_writes, .. } = *self;
-        if target.blow.is_prompt {
+        if target.fault.is_prompt {
             // The others miss only the write that is struck, so the run still has it at the same time.
             strike.point.armed_at..back
         } else if strike.fails_read() {

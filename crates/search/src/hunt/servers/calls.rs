@@ -1,7 +1,7 @@
 //! The calls of one run, with what clients and actions have done before each.
 
-use super::blows::Class;
 use super::coverage::{InjectionPoint, InjectionPoints, Name};
+use super::faults::Class;
 use super::in_millis;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;

@@ -1,8 +1,8 @@
 //! Finds the cause of a failure. The control runs of a branch lack its failpoint, or have it at an earlier call.
 
-use super::blows::KEEPS_NOTHING;
 use super::branch::Strike;
 use super::calls::Calls;
+use super::faults::KEEPS_NOTHING;
 use super::mutation::{Mutation, start_of};
 use super::{MILLISECOND, in_millis};
 use crate::hunt::cause::{Cause, Severity};

@@ -1,10 +1,10 @@
 //! All places that a hunt has covered, with runs that reach them. Each pair of a place and a fault gets one try before
 //! any gets a second, and rare places come first. A branch whose failpoint has not struck is no try.
 
-use super::blows::{BLOWS_MAX, Blow, Class};
 use super::calls::Stake;
 use super::cluster::Cluster;
 use super::coverage::{Coverage, CoveredPlace, InjectionPoint, InjectionPoints};
+use super::faults::{Class, FAULTS_MAX, PlaceFault};
 use super::mutation::{end_of, start_of};
 use super::pairs::{Aim, Tries};
 use super::steps::Step;
@@ -43,9 +43,9 @@ pub struct Corpus {
 #[derive(Default)]
 struct PlaceState {
     about: String,
-    summary: Acquaintance,
+    summary: CoverageEntry,
     /// By the rank of the fault.
-    tries: [Tries; BLOWS_MAX],
+    tries: [Tries; FAULTS_MAX],
     /// The number of its branches for each operation and action that has preceded the call.
     tries_after: SortedMap<String, u64>,
     /// Some runs that reach it, with the newest first.
@@ -59,7 +59,7 @@ struct PlaceState {
 
 /// What a run needs to know about a place.
 #[derive(Clone, Copy, Default)]
-pub struct Acquaintance {
+pub struct CoverageEntry {
     /// The number of runs that have reached it, not counting the prefixes of branches.
     pub runs: u64,
     /// The number of its crash states that have been tried.
@@ -78,8 +78,8 @@ pub struct Entry {
 
 impl Entry {
     /// After a failed sync, a plan could restart the server and then cut its power, which hardly any server survives.
-    fn allows(&self, blow: Blow, cluster: &Cluster) -> bool {
-        let fails_sync = blow.action == FailpointAction::Error && self.points.own.call == CallKind::Sync;
+    fn allows(&self, fault: PlaceFault, cluster: &Cluster) -> bool {
+        let fails_sync = fault.action == FailpointAction::Error && self.points.own.call == CallKind::Sync;
         !fails_sync || self.job.plan == cluster.short
     }
 
@@ -99,7 +99,7 @@ impl Entry {
 /// The place and the fault of the next branch.
 pub struct Target<'a> {
     pub entry: &'a Entry,
-    pub blow: Blow,
+    pub fault: PlaceFault,
     pub is_first_try: bool,
     pub aim: Aim,
 }
@@ -111,7 +111,7 @@ struct Progress {
     /// The number of turns that all of them have had.
     round: u32,
     /// The next one.
-    blow: Blow,
+    fault: PlaceFault,
     rank: usize,
     /// The number of those before it that the cluster must survive.
     position: usize,
@@ -125,9 +125,10 @@ impl PlaceState {
 
     fn progress(&self, cluster: &Cluster) -> Option<Progress> {
         let class = self.class()?;
-        let possible = class.blows(cluster).filter(|(_, blow)| self.entries.iter().any(|it| it.allows(*blow, cluster)));
-        let (position, (rank, blow)) = possible.enumerate().min_by_key(|(_, (rank, _))| self.tries[*rank].round())?;
-        Some(Progress { class, round: self.tries[rank].round(), blow, rank, position })
+        let possible =
+            class.faults(cluster).filter(|(_, fault)| self.entries.iter().any(|it| it.allows(*fault, cluster)));
+        let (position, (rank, fault)) = possible.enumerate().min_by_key(|(_, (rank, _))| self.tries[*rank].round())?;
+        Some(Progress { class, round: self.tries[rank].round(), fault, rank, position })
     }
 
     /// Notes the result of a branch from the run with this seed.
@@ -149,11 +150,11 @@ impl PlaceState {
     }
 
     /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
-    fn choose_entry(&mut self, blow: Blow, cluster: &Cluster, draws: &mut Stream) -> &Entry {
+    fn choose_entry(&mut self, fault: PlaceFault, cluster: &Cluster, draws: &mut Stream) -> &Entry {
         // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
         let hides_loss = |entry @ Entry { points, .. }: &Entry| {
-            blow.needs_open_write().then_some([
+            fault.needs_open_write().then_some([
                 points.answered.is_none(),
                 entry.is_during_fault(),
                 !points.is_sole_write,
@@ -161,7 +162,7 @@ impl PlaceState {
         };
         let rank =
             |it: &Entry| (it.misses, it.job.plan != cluster.short, it.is_after_faults(), hides_loss(it), tries(it));
-        let possible = self.entries.iter().filter(|entry| entry.allows(blow, cluster));
+        let possible = self.entries.iter().filter(|entry| entry.allows(fault, cluster));
         let least = possible.clone().map(rank).min();
         let fresh: Vec<&Entry> = possible.filter(|entry| Some(rank(entry)) == least).collect();
 
@@ -198,7 +199,7 @@ impl Corpus {
             seen: self.places.len(),
             hit: self.injected.len(),
             branches: self.branches,
-            pairs: classes.map(|class| class.blows(cluster).count()).sum(),
+            pairs: classes.map(|class| class.faults(cluster).count()).sum(),
             pairs_tried: Some(tries.filter(|tries| tries.has_struck).count()),
             crash_states: self.crash_states,
         }
@@ -219,7 +220,7 @@ impl Corpus {
         missed.into_iter().map(line).collect()
     }
 
-    pub fn acquaintances(&self) -> SortedMap<PlaceId, Acquaintance> {
+    pub fn coverage_entries(&self) -> SortedMap<PlaceId, CoverageEntry> {
         self.places.iter().map(|(place, state)| (*place, state.summary)).collect()
     }
 
@@ -284,14 +285,14 @@ impl Corpus {
         let of_class = due.into_iter().filter(|(.., progress)| progress.class == class);
         let scored =
             of_class.map(|(place, state, it)| (state.promise(it.position) * (64 + draws.below(64)), place, it));
-        let (_, place, Progress { blow, rank, .. }) = scored.max_by_key(|(score, ..)| *score)?;
+        let (_, place, Progress { fault, rank, .. }) = scored.max_by_key(|(score, ..)| *score)?;
 
         let state = self.places.get_mut(&place)?;
         let is_first_try = round == 0;
         state.tries[rank].begin();
-        let entry = state.choose_entry(blow, cluster, draws);
+        let entry = state.choose_entry(fault, cluster, draws);
         let aim = Aim { place, rank, stake: entry.points.stake, time: entry.points.own.time };
-        Some(Target { entry, blow, is_first_try, aim })
+        Some(Target { entry, fault, is_first_try, aim })
     }
 
     /// Chooses an episode that has made a server do something rare to its files, such as installing a snapshot.

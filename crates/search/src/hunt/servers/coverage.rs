@@ -2,7 +2,7 @@
 //! fault. Files of results store this, so its keys are fixed.
 
 use super::calls::{Calls, Stake};
-use super::corpus::Acquaintance;
+use super::corpus::CoverageEntry;
 use super::crash_states::Restarts;
 use crate::hunt::cause::Cause;
 use crate::hunt::job::Job;
@@ -127,7 +127,7 @@ impl Coverage {
     pub(super) fn of(
         job: &Job,
         (calls, Observed { strikes, .. }): (&Calls, &Observed),
-        known: &SortedMap<PlaceId, Acquaintance>,
+        known: &SortedMap<PlaceId, CoverageEntry>,
         draws: &mut Stream,
     ) -> Coverage {
         let mut places = Vec::new();

@@ -3,11 +3,11 @@
 //! That shows only whether a server starts, and it may fail just because it is alone. So an ordinary branch must
 //! confirm each alarm.
 
-use super::blows::Class;
 use super::branch::RANDOM_DISKS;
 use super::calls::Calls;
-use super::corpus::Acquaintance;
+use super::corpus::CoverageEntry;
 use super::coverage::InjectionPoint;
+use super::faults::Class;
 use crate::hunt::strategy::{pick, rarity};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ const DRAWS_MAX: usize = 200;
 pub struct Restarts {
     /// The number of different disks.
     pub count: u64,
-    /// The new values of [`Acquaintance::crash_states`].
+    /// The new values of [`CoverageEntry::crash_states`].
     pub tried: BTreeMap<PlaceId, u32>,
     pub alarms: Vec<Alarm>,
 }
@@ -75,12 +75,12 @@ impl Candidate {
     }
 }
 
-fn candidates(calls: &Calls, known: &SortedMap<PlaceId, Acquaintance>, draws: &mut Stream) -> Vec<Candidate> {
+fn candidates(calls: &Calls, known: &SortedMap<PlaceId, CoverageEntry>, draws: &mut Stream) -> Vec<Candidate> {
     let mut all = Vec::new();
     for (place, indexes) in calls.by_place(|call| Class::of(call.place.call).changes_disk() && calls.is_in_time(call)) {
         let call = calls.choose(&indexes, draws);
         let has_data = calls.has_data(call);
-        let Acquaintance { runs, crash_states } = known.get(&place).copied().unwrap_or_default();
+        let CoverageEntry { runs, crash_states } = known.get(&place).copied().unwrap_or_default();
 
         // The runs of a round know the same, so chance must keep them from trying the same.
         let of_class = if calls.all[call].place.call == CallKind::Write { 1 } else { 2 };
@@ -99,7 +99,7 @@ fn candidates(calls: &Calls, known: &SortedMap<PlaceId, Acquaintance>, draws: &m
 /// Tries the most promising states of a run, until their share of the work is used up.
 pub fn try_some(
     (calls, Observed { disks, work, .. }): (&Calls, &Observed),
-    known: &SortedMap<PlaceId, Acquaintance>,
+    known: &SortedMap<PlaceId, CoverageEntry>,
     is_durable: bool,
     draws: &mut Stream,
 ) -> Restarts {

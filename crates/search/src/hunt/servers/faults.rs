@@ -1,7 +1,7 @@
 //! The faults that a hunt tries at each class of places, with the most promising first.
 
 use super::cluster::Cluster;
-use Spot::{After, Before, BeforeNextSync, Later};
+use Position::{After, Before, BeforeNextSync, Later};
 use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
 use splitbrain_core::node::places::CallKind;
 
@@ -18,24 +18,25 @@ pub enum Class {
 
 /// A fault at a place.
 #[derive(Clone, Copy, Debug)]
-pub struct Blow {
+pub struct PlaceFault {
     pub action: FailpointAction,
-    pub spot: Spot,
+    pub position: Position,
     /// The `choice` of a power failure in its first try.
     pub disk: u32,
     /// Whether the power fails as soon as a write has succeeded despite an error, before anybody can cover its loss.
     pub is_prompt: bool,
 }
 
-impl Blow {
+impl PlaceFault {
     /// Returns whether it may lose nothing but the client's write that is open at its call.
     pub fn needs_open_write(self) -> bool {
-        self.is_prompt || (self.action, self.spot) == (Stall, Before)
+        self.is_prompt || (self.action, self.position) == (Stall, Before)
     }
 }
 
+/// When a fault occurs, relative to the call at its place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Spot {
+pub enum Position {
     Before,
     After,
     /// Until then, a change and the data that relies on it can reach the disk in any order.
@@ -49,42 +50,42 @@ const KEEPS_DATA: u32 = 1;
 const KEEPS_NAMES: u32 = 2;
 const KEEPS_ALL_BUT_ONE: u32 = 3;
 
-const fn blow(action: FailpointAction, spot: Spot) -> Blow {
-    Blow { action, spot, disk: KEEPS_NOTHING, is_prompt: false }
+const fn fault(action: FailpointAction, position: Position) -> PlaceFault {
+    PlaceFault { action, position, disk: KEEPS_NOTHING, is_prompt: false }
 }
 
-const fn loss(action: FailpointAction, spot: Spot, disk: u32) -> Blow {
-    Blow { action, spot, disk, is_prompt: false }
+const fn loss(action: FailpointAction, position: Position, disk: u32) -> PlaceFault {
+    PlaceFault { action, position, disk, is_prompt: false }
 }
 
-const PROMPT_ERROR: Blow = Blow { is_prompt: true, ..blow(Error, Before) };
+const PROMPT_ERROR: PlaceFault = PlaceFault { is_prompt: true, ..fault(Error, Before) };
 
 /// No class has more faults.
-pub const BLOWS_MAX: usize = AT_METADATA.len();
+pub const FAULTS_MAX: usize = AT_METADATA.len();
 
-const AT_METADATA: &[Blow] = &[
-    blow(Kill, After),
+const AT_METADATA: &[PlaceFault] = &[
+    fault(Kill, After),
     loss(Crash, BeforeNextSync, KEEPS_DATA),
     loss(Crash, BeforeNextSync, KEEPS_NAMES),
-    blow(Error, Before),
-    blow(Kill, Before),
-    blow(Stall, Before),
+    fault(Error, Before),
+    fault(Kill, Before),
+    fault(Stall, Before),
     loss(CrashAll, BeforeNextSync, KEEPS_ALL_BUT_ONE),
 ];
-const AT_SYNC: &[Blow] = &[
-    blow(Kill, After),
-    blow(Stall, Before),
-    blow(Error, Before),
+const AT_SYNC: &[PlaceFault] = &[
+    fault(Kill, After),
+    fault(Stall, Before),
+    fault(Error, Before),
     loss(Crash, Before, KEEPS_ALL_BUT_ONE),
     PROMPT_ERROR,
     loss(CrashAll, Before, KEEPS_NOTHING),
 ];
-const AT_WRITE: &[Blow] =
-    &[blow(Error, Before), blow(Stall, Before), blow(Kill, After), blow(Crash, Later), PROMPT_ERROR];
-const AT_READ: &[Blow] = &[blow(Error, Before)];
+const AT_WRITE: &[PlaceFault] =
+    &[fault(Error, Before), fault(Stall, Before), fault(Kill, After), fault(Crash, Later), PROMPT_ERROR];
+const AT_READ: &[PlaceFault] = &[fault(Error, Before)];
 /// A line of the log or a packet announces a new state, which a pause outdates.
-const AT_OUTPUT: &[Blow] =
-    &[blow(Crash, After), blow(Pause, After), blow(Kill, After), blow(Stall, After), blow(CrashAll, Later)];
+const AT_OUTPUT: &[PlaceFault] =
+    &[fault(Crash, After), fault(Pause, After), fault(Kill, After), fault(Stall, After), fault(CrashAll, Later)];
 
 impl Class {
     pub fn of(call: CallKind) -> Class {
@@ -104,7 +105,7 @@ impl Class {
     }
 
     /// Returns the faults that the cluster must survive, each with its rank among all faults of the class.
-    pub fn blows(self, cluster: &Cluster) -> impl Iterator<Item = (usize, Blow)> {
+    pub fn faults(self, cluster: &Cluster) -> impl Iterator<Item = (usize, PlaceFault)> {
         let all = match self {
             Class::Metadata => AT_METADATA,
             Class::Sync => AT_SYNC,
@@ -112,7 +113,7 @@ impl Class {
             Class::Read => AT_READ,
             Class::Log | Class::Send => AT_OUTPUT,
         };
-        let cuts_power = |blow: &Blow| blow.action.is_power_failure() || blow.is_prompt;
-        all.iter().copied().enumerate().filter(move |(_, blow)| cluster.is_durable || !cuts_power(blow))
+        let cuts_power = |fault: &PlaceFault| fault.action.is_power_failure() || fault.is_prompt;
+        all.iter().copied().enumerate().filter(move |(_, fault)| cluster.is_durable || !cuts_power(fault))
     }
 }
