@@ -332,7 +332,7 @@ fn spot(axis: &str, place: &Place) -> String {
 }
 
 fn ready(entries: &[Entry], text: &str, origin: &str) -> Result<Box<dyn Runnable>, ScenarioError> {
-    let scenario = Scenario::parse_so_far(text, origin, &[])?;
+    let scenario = Scenario::parse_with_recovery(text, origin, &[])?;
     find(entries, &scenario)?.load(scenario)
 }
 

@@ -327,7 +327,7 @@ impl Profile {
 
     fn ready(&self, point: &ProfilePoint, seed: u64) -> Result<Box<dyn Runnable>, String> {
         let Subject { name, scenario } = &self.subjects[point.subject];
-        let changed = Scenario::parse_so_far(&scenario.text, &scenario.origin, &self.overrides(point, seed));
+        let changed = Scenario::parse_with_recovery(&scenario.text, &scenario.origin, &self.overrides(point, seed));
         changed.and_then(|changed| find(&self.entries, &changed)?.load(changed)).map_err(|error| {
             let (problem, stress) = (&error.problems[0], point.stress.describe(point.level));
             format!("{name} cannot run with {stress}: `{}`: {}", problem.key, problem.message)

@@ -6,12 +6,12 @@
 //! 3. [`resolve`](crate::resolve) completes the scenario with its protocol.
 
 pub(crate) mod check;
+mod deserialize;
 pub(crate) mod hints;
 mod problems;
 mod reader;
 mod retype;
 mod strict;
-mod understand;
 
 use crate::error::line_and_column;
 use crate::resolve::Unresolved;
@@ -19,6 +19,8 @@ use crate::syntax::source::{STDIN, in_failure_file, text_of};
 use crate::syntax::{Document, aliases};
 use crate::{Expect, Problem, ScenarioError, ScenarioFile, apply_override};
 use check::check;
+use deserialize::{PROBLEMS_MAX, Parsed, deserialize, lies_in};
+pub(crate) use deserialize::{section, section_with};
 pub(crate) use problems::lists_for_objects;
 use problems::{counts, placed};
 pub(crate) use reader::{ReadError, read};
@@ -28,8 +30,6 @@ use splitbrain_core::node::{FormerBehaviour, SortedSet};
 use splitbrain_engine::config::WorkloadConfig;
 use std::path::Path;
 pub use strict::Strict;
-use understand::{PROBLEMS_MAX, Parsed, lies_in, understand};
-pub(crate) use understand::{section, section_with};
 
 /// A scenario as loaded, with its overrides applied.
 #[derive(Clone, Debug, PartialEq)]
@@ -85,7 +85,7 @@ impl Scenario {
     /// # Errors
     /// If the text contains an error, or a role as a target. Only the protocol knows the roles.
     pub fn parse(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
-        Self::parse_so_far(text, origin, overrides)?.whole()
+        Self::parse_with_recovery(text, origin, overrides)?.validated()
     }
 
     /// Reads a scenario file as far as possible. Errors in single parts are kept. They are reported later, together
@@ -93,14 +93,14 @@ impl Scenario {
     ///
     /// # Errors
     /// If the file cannot be read, is neither JSON nor YAML, or has no place for an override.
-    pub fn read_so_far(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
+    pub fn read_with_recovery(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
         let origin = path.display().to_string();
         let text = text_of(path, &origin)?;
-        Self::parse_so_far(&text, &origin, overrides)
+        Self::parse_with_recovery(&text, &origin, overrides)
     }
 
     /// Does the same for a text. Errors show `origin` as the name of the file.
-    pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
+    pub fn parse_with_recovery(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         let Some(recorded) = in_failure_file(text) else { return Self::of_text(text, origin, overrides) };
         Ok(Scenario { recorded_digest: recorded.digest, ..Self::of_text(&recorded.scenario, origin, overrides)? })
     }
@@ -124,7 +124,7 @@ impl Scenario {
     /// Gives a document its types. The result has no text, so its errors have no positions.
     pub fn of_document(mut document: Value, origin: &str) -> Self {
         aliases::rename_keys(&mut document);
-        let Parsed { mut file, mut problems, remarks, mut broken, unresolved } = understand(document);
+        let Parsed { mut file, mut problems, remarks, mut broken, unresolved } = deserialize(document);
         if file.about.is_empty() {
             file.about = format!("A cluster runs {}", file.protocol);
         }
@@ -223,16 +223,17 @@ impl Scenario {
         let recorded_digest = self.recorded_digest.clone().filter(|_| file == self.file);
         let (broken, unresolved, remarks) = Default::default();
         let is_variant = self.is_variant || file != self.file;
-        Scenario { file, problems, remarks, broken, unresolved, recorded_digest, is_variant, ..self.clone() }.whole()
+        Scenario { file, problems, remarks, broken, unresolved, recorded_digest, is_variant, ..self.clone() }
+            .validated()
     }
 
     /// Returns the scenario, or the errors that have been found so far.
-    pub fn whole(self) -> Result<Self, ScenarioError> {
+    pub fn validated(self) -> Result<Self, ScenarioError> {
         if self.problems.is_empty() { Ok(self) } else { Err(self.error(Vec::new())) }
     }
 
     /// Returns whether no error has been found so far.
-    pub fn is_whole(&self) -> bool {
+    pub fn is_valid(&self) -> bool {
         self.problems.is_empty()
     }
 

@@ -74,7 +74,7 @@ impl Prepared {
         let declared = scenario.clone();
         found.extend(add_plan(&mut scenario.file, config.as_deref(), members).err());
         // After an error, a key of a rate may be missing only because its value was wrong.
-        if scenario.is_whole() {
+        if scenario.is_valid() {
             found.extend(add_failures(&mut scenario.file, protocol.family, members).err());
         }
         let (file, kind) = (&scenario.file, protocol.kind_in(&harness));
@@ -106,7 +106,7 @@ impl Prepared {
                 None => after_faults = time_after_faults(file, &declared.file, config, network, &mut found),
             }
         }
-        let (Some(config), Ok(network), true) = (config, network, found.is_empty() && scenario.is_whole()) else {
+        let (Some(config), Ok(network), true) = (config, network, found.is_empty() && scenario.is_valid()) else {
             return Err(scenario.error(found));
         };
         let mut except = left_out(&file.expect, &vocabulary);

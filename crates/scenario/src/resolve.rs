@@ -63,7 +63,7 @@ impl Scenario {
 
         members::resolve(self, protocol, found);
         // A fault with an error may be the one that stops the node.
-        found.extend(repairs::useless_recovery(&self.file).filter(|_| self.is_whole()));
+        found.extend(repairs::useless_recovery(&self.file).filter(|_| self.is_valid()));
     }
 
     fn read_pending_faults(&mut self, protocol: &ProtocolType) {

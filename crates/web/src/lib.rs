@@ -65,7 +65,7 @@ fn seed_of(text: &str) -> Result<u64, String> {
 /// If the scenario or the seed is invalid.
 #[wasm_bindgen]
 pub fn digest(text: &str, origin: &str, seed: &str) -> Result<String, String> {
-    let scenario = Scenario::parse_so_far(text, origin, &[]).map_err(in_words)?;
+    let scenario = Scenario::parse_with_recovery(text, origin, &[]).map_err(in_words)?;
     let ready = find(&entries(), &scenario).and_then(|entry| entry.load(scenario)).map_err(in_words)?;
     Ok(ready.run(seed_of(seed)?, false).summary.digest)
 }
@@ -87,7 +87,7 @@ impl Playground {
     /// If any of them is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(text: &str, origin: &str, seed: &str, interventions: &str) -> Result<Playground, String> {
-        let (entries, scenario) = (entries(), Scenario::parse_so_far(text, origin, &[]).map_err(in_words)?);
+        let (entries, scenario) = (entries(), Scenario::parse_with_recovery(text, origin, &[]).map_err(in_words)?);
         let entry = find(&entries, &scenario).map_err(in_words)?;
         if scenario.file.nodes > NODES_MAX {
             let why = format!("found {}, expected at most {NODES_MAX} in a browser", scenario.file.nodes);

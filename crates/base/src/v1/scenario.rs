@@ -181,7 +181,7 @@ impl Scenario {
     /// # Errors
     /// If the file cannot be read or contains an error.
     pub fn read(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
-        inner::Scenario::read_so_far(path, overrides)?.whole().map(Released::from_inner)
+        inner::Scenario::read_with_recovery(path, overrides)?.validated().map(Released::from_inner)
     }
 
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
@@ -199,7 +199,7 @@ impl Scenario {
     /// # Errors
     /// If the file cannot be read or is not valid JSON. With overrides, also if the file itself contains an error.
     pub fn read_so_far(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
-        inner::Scenario::read_so_far(path, overrides).map(Released::from_inner)
+        inner::Scenario::read_with_recovery(path, overrides).map(Released::from_inner)
     }
 
     /// Returns the same scenario without faults. It expects only that the same checks hold.

@@ -76,7 +76,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// # Errors
     /// If the text contains an error.
     pub fn from_text(text: &str) -> Result<Self, ScenarioError> {
-        Self::of(Scenario::from_inner(inner::Scenario::parse_so_far(text, "scenario", &[])?))
+        Self::of(Scenario::from_inner(inner::Scenario::parse_with_recovery(text, "scenario", &[])?))
     }
 
     /// Checks a scenario against `N` and its family.

@@ -45,7 +45,7 @@ pub(crate) fn run(catalog: &Catalog, sources: &[&Source], args: &NewArgs) -> Res
     let question = Question {
         scenarios: vec![(
             name.to_owned(),
-            Scenario::parse_so_far(&changed(catalog, text(entry, ""), args)?, name, &[])?,
+            Scenario::parse_with_recovery(&changed(catalog, text(entry, ""), args)?, name, &[])?,
         )],
         varied: crate::shared::vary::varied(&["loss=0:0.5:0.1".to_owned()])?,
         metrics: vec![Metric::Latency { percentile: 90 }],
@@ -95,7 +95,7 @@ fn changed(catalog: &Catalog, text: String, args: &NewArgs) -> Result<String, Fa
     if overrides.is_empty() {
         return Ok(text);
     }
-    let scenario = Scenario::parse_so_far(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
+    let scenario = Scenario::parse_with_recovery(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
     let entry = splitbrain_registry::find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
     // An external program need not be installed yet.
     if !entry.kind().needs_programs || scenario.file.config.contains_key("bugs") {

@@ -170,7 +170,7 @@ fn text_of(path: &Path) -> Result<String, Failure> {
 fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool, seeds: Option<u64>) -> Result<Replayed, Failure> {
     let name = path.display().to_string();
     if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
-        let opened = open(catalog, Scenario::parse_so_far(text, &name, &[])?)?;
+        let opened = open(catalog, Scenario::parse_with_recovery(text, &name, &[])?)?;
         if update {
             warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));
         }

@@ -43,10 +43,10 @@ pub(crate) fn described(catalog: &Catalog, of: Option<&[&str]>) -> Result<[Vec<(
 /// Reads the scenario with exactly this path. The program need not know its protocol.
 fn scenario(catalog: &Catalog, path: &Path) -> Result<Scenario, ScenarioError> {
     let scenario = match catalog.text(path) {
-        Some(text) => Scenario::parse_so_far(text, &path.to_string_lossy(), &[]),
-        None => Scenario::read_so_far(path, &[]),
+        Some(text) => Scenario::parse_with_recovery(text, &path.to_string_lossy(), &[]),
+        None => Scenario::read_with_recovery(path, &[]),
     }?;
-    if scenario.is_whole() || scenario.needs_protocol() { Ok(scenario) } else { Err(scenario.error(Vec::new())) }
+    if scenario.is_valid() || scenario.needs_protocol() { Ok(scenario) } else { Err(scenario.error(Vec::new())) }
 }
 
 /// Explains a scenario, an experiment or a claim, with the command that runs it.

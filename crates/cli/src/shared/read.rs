@@ -83,21 +83,21 @@ pub(crate) fn scenario_of_size(
     size: fn(&Entry) -> Option<u32>,
 ) -> Result<Scenario, ScenarioError> {
     if let Some(stored) = catalog.stored(name) {
-        return Scenario::parse_so_far(&stored.text, &stored.origin, overrides);
+        return Scenario::parse_with_recovery(&stored.text, &stored.origin, overrides);
     }
     if let Some(entry) = catalog.protocol(name) {
         let nodes = size(entry).or(entry.sizes.first().copied()).unwrap_or(3);
         let about = format!("A cluster runs {} with its default settings", entry.name);
         let text = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
-        return Scenario::parse_so_far(&text.to_string(), entry.name, overrides);
+        return Scenario::parse_with_recovery(&text.to_string(), entry.name, overrides);
     }
 
     let Some(path) = catalog.file(name) else {
-        return Scenario::read_so_far(name, overrides).map_err(|error| with_advice(catalog, name, error));
+        return Scenario::read_with_recovery(name, overrides).map_err(|error| with_advice(catalog, name, error));
     };
     match catalog.text(&path) {
-        Some(text) => Scenario::parse_so_far(text, &path.to_string_lossy(), overrides),
-        None => Scenario::read_so_far(&path, overrides),
+        Some(text) => Scenario::parse_with_recovery(text, &path.to_string_lossy(), overrides),
+        None => Scenario::read_with_recovery(&path, overrides),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Finds the problems of a scenario's text, and their places in it.
 
-use super::understand::lies_in;
+use super::deserialize::lies_in;
 use crate::syntax::place::Tree;
 use crate::{Problem, ProblemKind};
 use serde_json::Value;

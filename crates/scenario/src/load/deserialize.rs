@@ -25,7 +25,7 @@ pub(super) struct Parsed {
 pub(super) const PROBLEMS_MAX: usize = 1000;
 
 /// Parses as much of a document as possible. Its keys must have their usual names.
-pub(super) fn understand(document: Value) -> Parsed {
+pub(super) fn deserialize(document: Value) -> Parsed {
     let (mut parts, zones) = (Parts::default(), zones(&document));
     match document {
         Value::Object(keys) => parts.keys = keys,
