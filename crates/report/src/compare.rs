@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording};
-use splitbrain_scenario::Parting;
+use splitbrain_scenario::Divergence;
 use splitbrain_search::sweep::Operations;
 
 /// Compares two runs of the same seed, with and without faults.
@@ -51,11 +51,11 @@ const DIFFERENT: usize = 10;
 
 /// Shows where two traces part: the last common lines, and the next lines of each.
 pub fn difference(first: &Recording, second: &Recording) -> Vec<String> {
-    let Some(parting) = Parting::of(&first.lines, &second.lines) else {
+    let Some(divergence) = Divergence::of(&first.lines, &second.lines) else {
         return vec!["the two runs are the same".to_owned()];
     };
-    let place = parting.entry - 1;
-    let mut lines = vec![format!("the runs differ from step {} on", number(parting.step()))];
+    let place = divergence.entry - 1;
+    let mut lines = vec![format!("the runs differ from step {} on", number(divergence.step()))];
     let common = first.lines[place.saturating_sub(COMMON)..place].iter();
     lines.extend(common.map(|line| format!("  {}", one(line))));
     for (sign, recording) in [("-", first), ("+", second)] {

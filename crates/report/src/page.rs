@@ -56,18 +56,18 @@ const SCRIPTS_OF_SITE: [&str; 4] = [
 /// Higher levels take much longer, and save little.
 const LEVEL: u32 = 3;
 
-/// Returns a page with what [`of_run`] or [`of_history`] describes. The page can compare two runs. `parting` is the
+/// Returns a page with what [`of_run`] or [`of_history`] describes. The page can compare two runs. `divergence` is the
 /// number of the first line at which they differ, from 0.
 ///
 /// # Errors
 /// If the runs cannot be compressed, which does not happen in memory.
-pub fn html(shown: &[Value], parting: Option<usize>) -> io::Result<String> {
+pub fn html(shown: &[Value], divergence: Option<usize>) -> io::Result<String> {
     let runs = shown.iter().map(|run| {
         let mut gzip = compressor();
         packed::write_json(run, &mut gzip)?;
         Ok(gzip.finish()?.into_inner())
     });
-    Ok(with_runs(&runs.collect::<io::Result<Vec<_>>>()?, parting))
+    Ok(with_runs(&runs.collect::<io::Result<Vec<_>>>()?, divergence))
 }
 
 /// Prepares a run for [`with_runs`]. Unlike [`of_run`], this includes its picture, and needs little memory.
@@ -102,9 +102,9 @@ fn compressor() -> Compressor {
 }
 
 /// Returns a page like [`html`], with runs from a [`RunWriter`].
-pub fn with_runs(runs: &[String], parting: Option<usize>) -> String {
+pub fn with_runs(runs: &[String], divergence: Option<usize>) -> String {
     // Base64 cannot contain a placeholder, so the data comes last.
-    with_script(SCRIPT_OF_FILE).replacen("<!-- run -->", &format!("{} {}", json!(parting), runs.join(" ")), 1)
+    with_script(SCRIPT_OF_FILE).replacen("<!-- run -->", &format!("{} {}", json!(divergence), runs.join(" ")), 1)
 }
 
 /// Returns the page of `play`, which asks its server for runs. The browser runs only scripts with this `nonce`.

@@ -2,21 +2,21 @@
 
 use crate::trace::{entry, seconds};
 use serde_json::{Value, json};
-use splitbrain_scenario::{Difference, Parting, Twice};
+use splitbrain_scenario::{Difference, Divergence, Twice};
 
 /// Formats the details of a difference. The caller writes the sentence that introduces them.
 pub(crate) fn lines(difference: &Difference) -> Vec<String> {
-    let Difference { digests: [first, second], verdicts: [one, other], parting, .. } = difference;
+    let Difference { digests: [first, second], verdicts: [one, other], parting: divergence, .. } = difference;
     let mut lines = vec![format!("first run   {first}, {one}"), format!("second run  {second}, {other}")];
-    match parting {
+    match divergence {
         None => lines.push("the two traces are equal: the protocol may keep state from one run to the next".to_owned()),
-        Some(parting) => {
-            let [first, second] = entries(parting);
+        Some(divergence) => {
+            let [first, second] = entries(divergence);
             lines.push(format!(
                 "they differ from step {} on, at entry {} of the trace{}",
-                parting.step(),
-                parting.entry,
-                at(parting)
+                divergence.step(),
+                divergence.entry,
+                at(divergence)
             ));
             lines.push(format!("first run   {first}"));
             lines.push(format!("second run  {second}"));
@@ -25,13 +25,13 @@ pub(crate) fn lines(difference: &Difference) -> Vec<String> {
     lines
 }
 
-fn at(parting: &Parting) -> String {
-    let time = parting.lines.iter().flatten().map(|line| line.time).min();
+fn at(divergence: &Divergence) -> String {
+    let time = divergence.lines.iter().flatten().map(|line| line.time).min();
     time.map_or_else(String::new, |time| format!(", at {}s", seconds(time)))
 }
 
-fn entries(parting: &Parting) -> [String; 2] {
-    parting.lines.each_ref().map(|line| line.as_ref().map_or_else(|| "(has ended)".to_owned(), entry))
+fn entries(divergence: &Divergence) -> [String; 2] {
+    divergence.lines.each_ref().map(|line| line.as_ref().map_or_else(|| "(has ended)".to_owned(), entry))
 }
 
 /// Returns the result as JSON. It is null if no two runs were compared.
@@ -45,16 +45,16 @@ pub fn json(twice: Option<&Twice>) -> Value {
 
 /// Returns a difference as JSON.
 pub fn difference_json(difference: &Difference) -> Value {
-    let parting = difference.parting.as_ref().map(|parting| {
-        let [first, second] = entries(parting);
-        let time = parting.lines.iter().flatten().map(|line| line.time.0).min();
-        json!({ "step": parting.step(), "entry": parting.entry, "time_ns": time, "first": first, "second": second })
+    let divergence = difference.parting.as_ref().map(|found| {
+        let [first, second] = entries(found);
+        let time = found.lines.iter().flatten().map(|line| line.time.0).min();
+        json!({ "step": found.step(), "entry": found.entry, "time_ns": time, "first": first, "second": second })
     });
     json!({
         "same": false,
         "differs": difference.parts,
         "digests": difference.digests,
         "verdicts": difference.verdicts,
-        "parting": parting,
+        "parting": divergence,
     })
 }

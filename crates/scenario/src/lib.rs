@@ -71,6 +71,6 @@ pub use syntax::fault::{OTHER_VERBS, Sentence};
 pub use syntax::json_of;
 pub use syntax::source::bytes_of;
 pub use syntax::values::{count_of_nodes, expand_loss};
-pub use twice::{Difference, Parting, Twice, is_worth_repeating};
+pub use twice::{Difference, Divergence, Twice, is_worth_repeating};
 pub use vacuous::true_at_start;
 pub use verdict::{Verdict, VerdictKind, broken_bounds, forbidden_fact};

@@ -56,8 +56,8 @@ pub enum Repeat {
     /// It runs once.
     #[default]
     Never,
-    /// As in [`Seeded::run_warily`](crate::Seeded::run_warily).
-    Warily,
+    /// As in [`Seeded::run_checking_determinism`](crate::Seeded::run_checking_determinism).
+    IfWorthwhile,
     /// It runs twice.
     Always,
 }

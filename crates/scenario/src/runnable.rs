@@ -3,7 +3,7 @@
 use crate::prepared::roles_in;
 use crate::run::AnyRun;
 use crate::{
-    NodeKind, Observations, Parting, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict,
+    Divergence, NodeKind, Observations, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict,
 };
 use splitbrain_core::node::monitor::Progress;
 use splitbrain_core::node::{Harness, Nanos, Need, NodeRole};
@@ -57,14 +57,14 @@ pub trait Seeded: Send + Sync {
     /// Runs twice from `seed` and compares the two runs.
     fn run_twice(&self, seed: u64, record: bool) -> Finished;
     /// Does the same, but may omit the second run if the first is long and passes. See [`Harness::seldom_differs`].
-    fn run_warily(&self, seed: u64, record: bool) -> Finished;
+    fn run_checking_determinism(&self, seed: u64, record: bool) -> Finished;
     /// Returns [`Harness::allows_idle_faults`].
     fn allows_idle_faults(&self) -> bool;
     /// Runs from `seed`, and runs every handler a second time on a copy of its node, to find hidden state.
     fn lint(&self, seed: u64) -> Finished;
     /// Records runs from `seed` until two traces differ, and returns the first difference. Returns `None` if no traces
     /// differ.
-    fn find_parting(&self, seed: u64) -> Option<Parting>;
+    fn find_divergence(&self, seed: u64) -> Option<Divergence>;
 }
 
 /// A scenario with its protocol, ready to run from any seed.
@@ -142,8 +142,8 @@ impl Seeded for Prepared {
         self.run_with(seed, RunOptions { repeat: Repeat::Always, ..RunOptions::recording(record) })
     }
 
-    fn run_warily(&self, seed: u64, record: bool) -> Finished {
-        self.run_with(seed, RunOptions { repeat: Repeat::Warily, ..RunOptions::recording(record) })
+    fn run_checking_determinism(&self, seed: u64, record: bool) -> Finished {
+        self.run_with(seed, RunOptions { repeat: Repeat::IfWorthwhile, ..RunOptions::recording(record) })
     }
 
     fn allows_idle_faults(&self) -> bool {
@@ -154,8 +154,8 @@ impl Seeded for Prepared {
         self.run_with(seed, RunOptions { twins: true, ..RunOptions::default() })
     }
 
-    fn find_parting(&self, seed: u64) -> Option<Parting> {
-        self.record_until_parting(seed)
+    fn find_divergence(&self, seed: u64) -> Option<Divergence> {
+        self.record_until_divergence(seed)
     }
 }
 

@@ -8,7 +8,7 @@ mod conditions;
 pub(crate) mod scale;
 
 use crate::{
-    Finished, Parting, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
+    Divergence, Finished, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
 };
 use conditions::network;
 use scale::Scale;
@@ -292,16 +292,16 @@ impl Seeded for Swarm {
         self.draw(seed).lint(seed)
     }
 
-    fn run_warily(&self, seed: u64, record: bool) -> Finished {
-        self.draw(seed).run_warily(seed, record)
+    fn run_checking_determinism(&self, seed: u64, record: bool) -> Finished {
+        self.draw(seed).run_checking_determinism(seed, record)
     }
 
     fn allows_idle_faults(&self) -> bool {
         self.plain.allows_idle_faults()
     }
 
-    fn find_parting(&self, seed: u64) -> Option<Parting> {
-        self.draw(seed).find_parting(seed)
+    fn find_divergence(&self, seed: u64) -> Option<Divergence> {
+        self.draw(seed).find_divergence(seed)
     }
 }
 

@@ -28,21 +28,21 @@ pub struct Difference {
     /// The verdicts on both runs.
     pub verdicts: [VerdictKind; 2],
     /// The first difference between two traces. `None` if no two different traces were recorded.
-    pub parting: Option<Parting>,
+    pub parting: Option<Divergence>,
 }
 
 /// The first difference between two traces.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Parting {
+pub struct Divergence {
     /// The number of the first entry that differs, starting at 1.
     pub entry: usize,
     /// This entry in each trace. `None` if the trace has ended before.
     pub lines: [Option<Line>; 2],
 }
 
-impl Parting {
+impl Divergence {
     /// Returns the first difference between two traces, or `None` if they are equal.
-    pub fn of(first: &[Line], second: &[Line]) -> Option<Parting> {
+    pub fn of(first: &[Line], second: &[Line]) -> Option<Divergence> {
         // The log of a native process may contain the real time.
         let is_log = |line: Option<&Line>| matches!(line, Some(Line { what: TraceEvent::Logged { .. }, .. }));
         first_difference(first, second, |one, other| one != other && !(is_log(one) && is_log(other)))
@@ -80,7 +80,9 @@ impl Prepared {
         match repeat {
             Repeat::Never => false,
             Repeat::Always => true,
-            Repeat::Warily => is_worth_repeating(&first.summary, &first.verdict) || !self.harness().seldom_differs,
+            Repeat::IfWorthwhile => {
+                is_worth_repeating(&first.summary, &first.verdict) || !self.harness().seldom_differs
+            }
         }
     }
 
@@ -99,12 +101,13 @@ impl Prepared {
             return (first, Twice::Same);
         }
         let traces = first.recording.as_ref().zip(second.recording.as_ref());
-        let in_detail = traces.filter(|_| self.config.may_differ()).and_then(|_| self.parting_in_detail(seed));
+        let in_detail = traces.filter(|_| self.config.may_differ()).and_then(|_| self.divergence_in_detail(seed));
         let difference = Difference {
             parts,
             digests: [first.summary.digest.clone(), second.summary.digest.clone()],
             verdicts: [first.verdict.kind, second.verdict.kind],
-            parting: in_detail.or_else(|| traces.and_then(|(first, second)| Parting::of(&first.lines, &second.lines))),
+            parting: in_detail
+                .or_else(|| traces.and_then(|(first, second)| Divergence::of(&first.lines, &second.lines))),
         };
 
         // What has escaped the simulation may also have caused the failure, so such a run accuses nobody.
@@ -122,7 +125,7 @@ impl Prepared {
     }
 
     /// Compares two more runs in which the nodes log every detail, such as each system call of a program.
-    fn parting_in_detail(&self, seed: u64) -> Option<Parting> {
+    fn divergence_in_detail(&self, seed: u64) -> Option<Divergence> {
         let mut options = RunOptions { details: true, ..RunOptions::recording(true) };
         let mut lines = || self.run_once(seed, &mut options).recording.map(|recording| recording.lines);
         let (first, second) = (lines()?, lines()?);
@@ -130,7 +133,7 @@ impl Prepared {
     }
 
     /// Records pairs of runs from `seed` until two traces differ. Returns `None` if all pairs are identical.
-    pub(crate) fn record_until_parting(&self, seed: u64) -> Option<Parting> {
+    pub(crate) fn record_until_divergence(&self, seed: u64) -> Option<Divergence> {
         // Runs of programs are slow, and each pair that differs takes two more.
         let pairs = if self.config.may_differ() { 2 } else { PAIRS_MAX };
         (0..pairs).take_while(|_| !interrupt::is_set()).find_map(|_| match self.compare_two_runs(seed, true).1 {
@@ -147,7 +150,7 @@ fn parts(first: &AnyRun, second: &AnyRun) -> Vec<&'static str> {
         ("digest", first.summary.digest != second.summary.digest),
         ("verdict", first.verdict != second.verdict),
         ("history", first.history != second.history),
-        ("trace", traces.is_some_and(|(first, second)| Parting::of(&first.lines, &second.lines).is_some())),
+        ("trace", traces.is_some_and(|(first, second)| Divergence::of(&first.lines, &second.lines).is_some())),
     ];
     let mut parts: Vec<&str> = differ.iter().filter(|(_, differs)| *differs).map(|(name, _)| *name).collect();
     if parts.is_empty() && counts(first) != counts(second) {
@@ -160,9 +163,9 @@ fn first_difference(
     first: &[Line],
     second: &[Line],
     differ: impl Fn(Option<&Line>, Option<&Line>) -> bool,
-) -> Option<Parting> {
+) -> Option<Divergence> {
     let place = (0..first.len().max(second.len())).find(|place| differ(first.get(*place), second.get(*place)))?;
-    Some(Parting { entry: place + 1, lines: [first.get(place).cloned(), second.get(place).cloned()] })
+    Some(Divergence { entry: place + 1, lines: [first.get(place).cloned(), second.get(place).cloned()] })
 }
 
 impl Finished {
@@ -202,7 +205,7 @@ mod tests {
         let line = |step| Line { time: Nanos::ZERO, step, node: None, what: TraceEvent::Started };
         let part = |first: &[u64], second: &[u64]| {
             let lines = |steps: &[u64]| steps.iter().map(|step| line(*step)).collect::<Vec<_>>();
-            Parting::of(&lines(first), &lines(second)).map(|parting| (parting.entry, parting.step()))
+            Divergence::of(&lines(first), &lines(second)).map(|found| (found.entry, found.step()))
         };
         assert_eq!(part(&[1, 2, 3], &[1, 2, 3]), None);
         assert_eq!(part(&[1, 2, 3], &[1, 5, 3]), Some((2, 2)));

@@ -199,7 +199,7 @@ pub fn sweep_with(
     let is_whole = journal.shard() == Shard::WHOLE && journal.trouble().is_none();
     if let (Some(difference), Some(seed), true) = (&mut total.twice.difference, total.twice.named.first(), is_whole) {
         let seed = seed.parse().map_err(|_| format!("{seed} is not a seed"))?;
-        difference.parting = pool.install(|| ready.find_parting(seed));
+        difference.parting = pool.install(|| ready.find_divergence(seed));
     }
     Ok(total.report(seeds, expect))
 }

@@ -31,7 +31,7 @@ impl<P: Deref<Target: Seeded> + Send + Sync> inner::Seeded for Adapter<P> {
         self.released.run_twice(seed, record).to_inner()
     }
 
-    fn run_warily(&self, seed: u64, record: bool) -> inner::Finished {
+    fn run_checking_determinism(&self, seed: u64, record: bool) -> inner::Finished {
         self.released.run_warily(seed, record).to_inner()
     }
 
@@ -43,7 +43,7 @@ impl<P: Deref<Target: Seeded> + Send + Sync> inner::Seeded for Adapter<P> {
         self.released.lint(seed).to_inner()
     }
 
-    fn find_parting(&self, seed: u64) -> Option<inner::Parting> {
+    fn find_divergence(&self, seed: u64) -> Option<inner::Divergence> {
         self.released.find_parting(seed).to_inner()
     }
 }
@@ -62,7 +62,7 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
                 finished
             }
             Repeat::Never => self.released.run(seed, options.record).to_inner(),
-            Repeat::Warily => self.released.run_warily(seed, options.record).to_inner(),
+            Repeat::IfWorthwhile => self.released.run_warily(seed, options.record).to_inner(),
             Repeat::Always => self.released.run_twice(seed, options.record).to_inner(),
         }
     }

@@ -110,12 +110,12 @@ pub struct Parting {
     pub lines: [Option<Line>; 2],
 }
 
-convert_struct!(Parting = inner::Parting { entry; lines });
+convert_struct!(Parting = inner::Divergence { entry; lines });
 
 impl Parting {
     /// Returns the first difference between two traces, or `None` if they are equal.
     pub fn of(first: &[Line], second: &[Line]) -> Option<Self> {
-        Released::from_inner(inner::Parting::of(&all_to_inner(first), &all_to_inner(second)))
+        Released::from_inner(inner::Divergence::of(&all_to_inner(first), &all_to_inner(second)))
     }
 
     /// Returns the step of the first difference.

@@ -118,7 +118,7 @@ macro_rules! seeded_by_inner {
         }
 
         fn run_warily(&self, seed: u64, record: bool) -> Finished {
-            Released::from_inner(self.inner.run_warily(seed, record))
+            Released::from_inner(self.inner.run_checking_determinism(seed, record))
         }
 
         fn allows_idle_faults(&self) -> bool {
@@ -130,7 +130,7 @@ macro_rules! seeded_by_inner {
         }
 
         fn find_parting(&self, seed: u64) -> Option<Parting> {
-            Released::from_inner(self.inner.find_parting(seed))
+            Released::from_inner(self.inner.find_divergence(seed))
         }
     };
 }

@@ -115,7 +115,7 @@ fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, tells_story: bool) -> Fi
         return opened.seeded().run_twice(seed, true);
     }
     if opened.ready.may_differ() {
-        return opened.seeded().run_warily(seed, true);
+        return opened.seeded().run_checking_determinism(seed, true);
     }
 
     let records = args.out.is_some() || !args.show.is_empty();

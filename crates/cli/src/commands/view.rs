@@ -16,7 +16,7 @@ use splitbrain_report::page::{self, RunWriter};
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_report::why::failed_check;
-use splitbrain_scenario::{Finished, Parting, RunOptions, Runnable};
+use splitbrain_scenario::{Divergence, Finished, RunOptions, Runnable};
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -36,15 +36,15 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     };
     let recording = finished.recording.as_ref().expect("the run was recorded");
     let mut shown = vec![for_page(&*first.ready, seed, &finished, writer)?];
-    let mut parting = None;
+    let mut divergence = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
         let other = second.ready.run(seed, true);
         let recorded = other.recording.as_ref().expect("the run was recorded");
-        let Some(found) = Parting::of(&recording.lines, &recorded.lines) else {
+        let Some(found) = Divergence::of(&recording.lines, &recorded.lines) else {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
-        parting = Some(found);
+        divergence = Some(found);
         shown.push(for_page(&*second.ready, seed, &other, RunWriter::default())?);
     }
     drop(listening);
@@ -53,7 +53,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let violation = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. }));
     let violated_in = violation.map(|line| line.step);
     drop(finished.recording);
-    let page = page::with_runs(&shown, parting.as_ref().map(|parting| parting.entry - 1));
+    let page = page::with_runs(&shown, divergence.as_ref().map(|divergence| divergence.entry - 1));
 
     let name = scenario.id.rsplit('/').next().unwrap_or(&scenario.id);
     let seeded = if scenario.file.schedule.is_some() { String::new() } else { format!("-{seed}") };
@@ -62,8 +62,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let path = path.display().to_string();
     let steps = number(finished.summary.last_step());
     let mut lines = vec![command, String::new(), format!("written    {}: {steps} steps", quoted_path(&path))];
-    if let Some(parting) = &parting {
-        lines.push(format!("difference from step {} on, where the page opens", number(parting.step())));
+    if let Some(divergence) = &divergence {
+        lines.push(format!("difference from step {} on, where the page opens", number(divergence.step())));
     } else if let Some(step) = violated_in {
         lines.push(format!("violation  in step {step}, where the page opens"));
     }

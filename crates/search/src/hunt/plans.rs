@@ -121,7 +121,11 @@ impl Strategy for Plans<'_> {
 
     fn run(&self, job: &Job, _: u64, _: &Hunt) -> Record<RunResult> {
         let drawn = self.draw(job);
-        let finished = if drawn.may_differ() { drawn.run_warily(job.seed, false) } else { drawn.run(job.seed, false) };
+        let finished = if drawn.may_differ() {
+            drawn.run_checking_determinism(job.seed, false)
+        } else {
+            drawn.run(job.seed, false)
+        };
         job.record(self.plan(job.plan), &*drawn, failure_of(&*drawn, &finished), finished.summary)
     }
 
