@@ -19,7 +19,7 @@ impl Pairing {
         self.take(event.clone())
     }
 
-    /// Does the same without copying the values.
+    /// Adds the next event without copying its values. Returns the operation that it ends, if it ends one.
     pub(crate) fn take(&mut self, event: Event) -> Result<Option<Operation>, BadLine> {
         let (process, line, place) = (event.process, event.line, self.events);
         self.events += 1;

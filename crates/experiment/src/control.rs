@@ -77,7 +77,7 @@ fn series_of(experiment: &Experiment, control: &Control) -> impl Iterator<Item =
     (0..series.len()).filter(move |place| control.is_about(&series[*place].name))
 }
 
-/// Does the same as [`controls`] with the samples of `sampler`.
+/// Runs each control with the samples of `sampler`, and compares them with the measured ones.
 pub(crate) fn controls_with(
     experiment: &Experiment,
     measured: &Measured,

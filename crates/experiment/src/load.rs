@@ -186,7 +186,7 @@ impl<'r> Experiment<'r> {
         [point].into_iter().chain(self.plots().skip(1).map(|plot| own(plot).unwrap_or(point))).collect()
     }
 
-    /// Does the same with further changes.
+    /// Returns the scenario that each plot runs at the position of a point, with the changes in `set`.
     pub(crate) fn changed_points(
         &self,
         point: &Point<'r>,

@@ -182,8 +182,8 @@ pub(crate) fn at_point(
     from_journal(experiment, points, &mut Journal::none(), interrupted).map_err(|(_, why)| why)
 }
 
-/// Does the same for the seeds of a journal. Of several failures, returns the one with the lowest seed, and this seed.
-/// The result thus does not depend on the timing of the workers.
+/// Returns the samples at one position for the seeds of a journal. Of several failures, returns the one with the lowest
+/// seed, and this seed. The result thus does not depend on the timing of the workers.
 pub(crate) fn from_journal(
     experiment: &Experiment,
     points: &[&Point],

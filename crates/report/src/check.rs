@@ -56,7 +56,7 @@ pub fn workload(history: &History, workload: Workload, report: &Report) -> Check
     findings(history, workload.word(), report)
 }
 
-/// Does the same for the checker with this name.
+/// Reports the findings of the checker with this name.
 pub fn findings(history: &History, name: &str, report: &Report) -> Checked {
     let (kind, verdict) = match &report.undecided {
         _ if !report.findings.is_empty() => (VerdictKind::Violated, "violated".to_owned()),

@@ -48,7 +48,7 @@ pub(crate) fn latency_line(requests: &Requests) -> Option<String> {
     }
 }
 
-/// Does the same for each zone of `workload.zones`.
+/// Describes the latencies of the measured requests for each zone of `workload.zones`.
 pub(crate) fn zone_lines(requests: &Requests, zones: &[String]) -> Vec<String> {
     let names: SortedSet<&String> = zones.iter().collect();
     let line = |zone: &String| Some(format!("in {zone}: {}", latency_line(&requests.clone().of_zone(zone, zones))?));

@@ -61,7 +61,7 @@ impl Selection {
         self.among(recording, all.unwrap_or_else(|| recording.lines.iter().collect()))
     }
 
-    /// Does the same for some lines of a trace, which replace those of `why` and `causes`.
+    /// Returns the selected ones of `lines`, which replace the lines of `why` and `causes`.
     pub fn among<'r>(&self, recording: &Recording, lines: Vec<&'r Line>) -> Vec<&'r Line> {
         let end = recording.lines.iter().map(|line| line.step).max().unwrap_or(0);
         let first = self.last.map_or(0, |last| (end + 1).saturating_sub(last));

@@ -74,7 +74,7 @@ pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
     told(&recording.lines.iter().collect::<Vec<_>>(), nodes, false)
 }
 
-/// Does the same for some lines of a run that depends on time, and adds the time of each step.
+/// Formats some lines of a run that depends on time as a story: each step with its time, the new state and the facts.
 pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
     told(events, nodes, true)
 }

@@ -81,7 +81,7 @@ impl Folder {
         Ok(folder)
     }
 
-    /// Does the same for all of these many shards.
+    /// Reads what a folder already has for all `count` shards of a campaign. The folder need not exist.
     ///
     /// # Errors
     /// If a file cannot be read, or belongs to another campaign.

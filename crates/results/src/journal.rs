@@ -161,7 +161,7 @@ impl Journal {
         self.completed(seeds, recorded, run)
     }
 
-    /// Does the same, but needs no seeds after a recorded failure.
+    /// Returns the results of ascending seeds up to the first recorded failure. Runs those that are not recorded.
     pub fn results_until_failure<T>(&mut self, seeds: &[u64], run: &Run<T>) -> Vec<Record<T>>
     where
         T: Serialize + DeserializeOwned + Send,

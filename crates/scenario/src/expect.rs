@@ -150,7 +150,8 @@ impl Expect {
         Expect { holds, except, violates, stalls, ..self.of_measurements() }
     }
 
-    /// Does the same, but keeps the limits that `violates` or one of the `overrides` names.
+    /// Returns the expectations for the variants of a swarm: those of [`Expect::of_variants`], and the limits that
+    /// `violates` or one of the `overrides` names.
     #[doc(hidden)]
     pub fn of_swarm(&self, overrides: &[String]) -> Expect {
         let set =

@@ -99,7 +99,8 @@ impl Scenario {
         Self::parse_with_recovery(&text, &origin, overrides)
     }
 
-    /// Does the same for a text. Errors show `origin` as the name of the file.
+    /// Parses a scenario as far as possible, and keeps the errors in single parts for later. Errors show `origin` as
+    /// the name of the file.
     pub fn parse_with_recovery(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         let Some(recorded) = in_failure_file(text) else { return Self::of_text(text, origin, overrides) };
         Ok(Scenario { recorded_digest: recorded.digest, ..Self::of_text(&recorded.scenario, origin, overrides)? })
@@ -214,7 +215,7 @@ impl Scenario {
         Scenario { id, overrides, text, needs_programs: *needs_programs, former: *former, is_variant: true, ..variant }
     }
 
-    /// Does the same with a complete file.
+    /// Returns a variant of the scenario with this file, and the same name and overrides.
     ///
     /// # Errors
     /// If the variant is invalid.

@@ -144,7 +144,8 @@ impl Metric {
         self.sample_of(run, &run.observations.requests, scenario, from)
     }
 
-    /// Does the same for some of the requests of the run.
+    /// Returns the sample of a run for the requests in `table`. Metrics that cover a period ignore the time before
+    /// `from`.
     pub fn sample_of(&self, run: &Finished, table: &Requests, scenario: &ScenarioFile, from: Nanos) -> Sample {
         if self.counts_losses() {
             return self.sample_of_losses(&run.summary, &scenario.expect);

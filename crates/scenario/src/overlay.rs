@@ -28,7 +28,7 @@ pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem>
     set_value(scenario, path, value_of_text(path, text)).map_err(|why| Problem::at("--set", why))
 }
 
-/// Does the same with a path and a value. Both the document and the path may use other names of keys.
+/// Sets the value at a path such as `faults[0].crash.at`. Both the document and the path may use other names of keys.
 ///
 /// # Errors
 /// If the path is invalid, or if a list has no such element. The message says why.

@@ -33,7 +33,7 @@ pub struct ProtocolType {
     pub(crate) applies: fn(&str, Option<&Value>, bool) -> bool,
     pub(crate) exported_model: fn(Option<&Value>) -> Option<&'static str>,
     pub(crate) parse_op: fn(&str) -> Result<AnyOp, String>,
-    /// Does the same for the fault `request`.
+    /// Parses the operation of the fault `request`, and checks that a guest can perform it.
     pub(crate) parse_request: fn(&str) -> Result<AnyOp, String>,
     /// Returns the number of earlier writes that a valid operation claims to have seen.
     pub(crate) writes_seen: fn(&str) -> u64,
@@ -111,7 +111,7 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn to_json(&self) -> serde_json::Result<Value>;
     /// Prepares one run. The configuration counts how often planted bugs act, so each run gets its own copy.
     fn blueprint(&self) -> Blueprint;
-    /// Does the same for nodes that have this configuration or one of the `others`.
+    /// Prepares one run of nodes that have this configuration or one of the `others`.
     fn mixed_blueprint(&self, others: &[Box<dyn Configured>], variants: Arc<Variants>) -> Blueprint;
     /// Returns the [`ConfigOf`] with the scenario's `config`.
     fn common(&self) -> &dyn Any;

@@ -56,7 +56,8 @@ pub trait Seeded: Send + Sync {
     fn run(&self, seed: u64, record: bool) -> Finished;
     /// Runs twice from `seed` and compares the two runs.
     fn run_twice(&self, seed: u64, record: bool) -> Finished;
-    /// Does the same, but may omit the second run if the first is long and passes. See [`Harness::seldom_differs`].
+    /// Runs twice from `seed` and compares the two runs, but may omit the second if the first is long and passes. See
+    /// [`Harness::seldom_differs`].
     fn run_checking_determinism(&self, seed: u64, record: bool) -> Finished;
     /// Returns [`Harness::allows_idle_faults`].
     fn allows_idle_faults(&self) -> bool;
@@ -73,7 +74,8 @@ pub trait Seeded: Send + Sync {
 pub trait Runnable: Seeded {
     /// Runs from `seed` and returns all operations. If `measure` is set, also returns a sample of that measure.
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished;
-    /// Does the same, with any options. [`RunOptions::repeat`] has no effect.
+    /// Runs from `seed` with any options, and returns all operations and a sample of `measure`. [`RunOptions::repeat`]
+    /// has no effect.
     fn measure_with(&self, seed: u64, options: RunOptions, measure: Option<(&str, &Arguments)>) -> Finished;
     /// Runs from `seed` and returns the steps of the run. If the scenario is a schedule, returns its steps.
     ///

@@ -115,10 +115,10 @@ impl Branches {
         self.apply(parent, Nanos::ZERO, Described { words: intervention.describe(), intervention })
     }
 
-    /// Does the same for the words of `play`, such as `crash n1 for 1s`. Their time is `now`, unless they name one.
+    /// Adds a branch for the words of `play`, such as `crash n1 for 1s`. Their time is `now`, unless they name one.
     ///
     /// # Errors
-    /// In the same cases, and if the words are not an intervention.
+    /// If [`Branches::intervene`] would fail, or if the words are not an intervention.
     pub fn intervene_in_words(&mut self, parent: u32, now: Nanos, words: &str) -> Result<Fork, String> {
         self.apply(parent, now, parse(words, Some(now), &*self.load(parent)?)?)
     }

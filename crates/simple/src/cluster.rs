@@ -236,7 +236,7 @@ impl<A: Actor> Cluster<A> {
         passed(self.try_explore())
     }
 
-    /// Does the same as [`Cluster::sweep`] without a panic.
+    /// Runs all seeds with one plan of faults, on all cores. Unlike [`Cluster::sweep`], it does not panic.
     ///
     /// # Errors
     /// Returns the failure.
@@ -244,7 +244,7 @@ impl<A: Actor> Cluster<A> {
         seeded::run(&self.subject(), Method::Sweep)
     }
 
-    /// Does the same as [`Cluster::hunt`] without a panic.
+    /// Runs each seed with another plan, network and disk. Unlike [`Cluster::hunt`], it does not panic.
     ///
     /// # Errors
     /// Returns the failure.
@@ -252,7 +252,7 @@ impl<A: Actor> Cluster<A> {
         seeded::run(&self.subject(), Method::Hunt)
     }
 
-    /// Does the same as [`Cluster::explore`] without a panic.
+    /// Visits every order of messages, timers and crashes. Unlike [`Cluster::explore`], it does not panic.
     ///
     /// # Errors
     /// Returns the failure.

@@ -58,7 +58,7 @@ impl AtCall {
         self.make_call(number, std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0)), &mut || Ok(()))
     }
 
-    /// Does the same, and calls `on_clone` if the call has created a thread.
+    /// Makes the thread make another call first, which must not block. Calls `on_clone` if that has created a thread.
     pub fn make_call(
         self,
         number: i64,

@@ -76,7 +76,7 @@ pub fn trap_in_program(process: Pid) {
     }
 }
 
-/// Does the same in a private mapping of a file.
+/// Overwrites the instructions in a private mapping of a file.
 pub fn trap_in_mapping(thread: Pid, file: &File, offset: u64, addresses: Range<u64>) -> io::Result<()> {
     let status = file.metadata()?;
     let length = (addresses.end - addresses.start).min(status.len().saturating_sub(offset));

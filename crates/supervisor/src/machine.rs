@@ -243,7 +243,7 @@ impl Machine {
         self.write_files(files).map(drop)
     }
 
-    /// Does the same. From then on, supervisors report the changes and syncs of this folder.
+    /// Fills the empty working directory with these files. From then on, supervisors report its changes and syncs.
     ///
     /// # Errors
     /// Returns an error if the files do not fit.

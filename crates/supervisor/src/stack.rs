@@ -90,7 +90,8 @@ impl Code {
         addresses
     }
 
-    /// Does the same for people. It also passes handlers of signals, and a jump to where no code is.
+    /// Returns the addresses of a thread and its callers, for people to read. It also passes handlers of signals, and a
+    /// jump to where no code is.
     pub fn unwind_whole(&mut self, memory: Memory, registers: &user_regs_struct, depth: usize) -> Vec<u64> {
         let mut stack = Stack { memory, start: None, page: [0; PAGE] };
         let mut next = Some(FrameAddress::from_instruction_pointer(registers.rip));

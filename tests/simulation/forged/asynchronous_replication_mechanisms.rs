@@ -31,7 +31,7 @@ fn run(changed: Value, moves: impl IntoIterator<Item = Copied>) -> Vec<Copied> {
     [Move::Configured(config), step(1, [begins(at(1, 1, 0), None)])].into_iter().chain(moves).collect()
 }
 
-/// Does the same, and lets the master execute a write first.
+/// Begins a run like [`run`], in which the master executes a write first.
 fn after_write(changed: Value, moves: impl IntoIterator<Item = Copied>) -> Vec<Copied> {
     run(changed, [line("request n1 c1#1 put k1 5"), step(1, [puts(at(1, 1, 1))])].into_iter().chain(moves))
 }

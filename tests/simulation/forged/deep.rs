@@ -68,7 +68,7 @@ fn every_check_of_logs_works_far_into_a_log() {
     }
 }
 
-/// Does the same for protocols with independent slots. All nodes have chosen the first slots.
+/// Shifts the runs of protocols with independent slots behind a prefix of slots that all nodes have chosen.
 #[test]
 fn every_check_of_slots_works_far_into_a_log() {
     for (number, case) in slots::cases().into_iter().enumerate() {

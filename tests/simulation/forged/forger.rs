@@ -149,7 +149,7 @@ pub fn stage<F: FamilySpec>(nodes: u32, immediate: bool, moves: Vec<Move<F>>, ex
     strict_stage(nodes, immediate, moves, &[except, &["unrequested"]].concat())
 }
 
-/// Does the same, but nodes may answer only requests that a client has made.
+/// Plays a script like [`stage`], but nodes may answer only requests that a client has made.
 pub fn strict_stage<F: FamilySpec>(nodes: u32, immediate: bool, moves: Vec<Move<F>>, except: &[&str]) -> Summary {
     // Only asynchronous replication reads this: a replica must have each write before the client gets its answer.
     let mut configuration = json!({ "wait": 1 });

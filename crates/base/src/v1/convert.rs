@@ -84,8 +84,8 @@ macro_rules! convert_struct {
     };
 }
 
-/// Does the same for a struct that has room for the whole inner one, in its private field `inner`. Users can change the
-/// public fields, so these win.
+/// Converts a struct that keeps the whole inner one in its private field `inner`. Users can change the public fields,
+/// so these win. A semicolon separates the fields with the same type from those with a released type.
 macro_rules! convert_view {
     ($name:ty = $inner:ty { $($same:ident),*; $($converted:ident),* }) => {
         impl Released for $name {

@@ -121,7 +121,8 @@ impl Entry {
         self.to_inner().is_explorable()
     }
 
-    /// Does the same as [`Entry::explore`], with more threads, symmetry or further properties.
+    /// Searches all interleavings of a small cluster, with more threads, symmetry or further properties than
+    /// [`Entry::explore`]. Returns `None` if the search does not support the protocol.
     ///
     /// # Errors
     /// Returns all errors in the scenario and the options.

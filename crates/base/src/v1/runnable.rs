@@ -17,7 +17,8 @@ pub trait Seeded: Send + Sync {
     fn run(&self, seed: u64, record: bool) -> Finished;
     /// Runs twice from `seed` and compares the two runs.
     fn run_twice(&self, seed: u64, record: bool) -> Finished;
-    /// Does the same, but may omit the second run if the first is long and passes. See [`Harness::seldom_differs`].
+    /// Runs twice from `seed` and compares the two runs, but may omit the second if the first is long and passes. See
+    /// [`Harness::seldom_differs`].
     fn run_warily(&self, seed: u64, record: bool) -> Finished {
         self.run_twice(seed, record)
     }

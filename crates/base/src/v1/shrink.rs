@@ -96,7 +96,7 @@ pub fn shrink_steps(
     shrink_steps_within(replay, fails, u64::MAX, interrupted, &mut progress)
 }
 
-/// Does the same as [`shrink_steps`], but stops after its attempts have played about `budget` steps.
+/// Removes steps like [`shrink_steps`], but stops after its attempts have played about `budget` steps.
 pub fn shrink_steps_within(
     replay: &dyn Replay,
     fails: &Fails,

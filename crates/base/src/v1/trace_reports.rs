@@ -161,7 +161,8 @@ pub mod shrunk {
         inner::shrunk::story(&recording.to_inner(), nodes)
     }
 
-    /// Does the same for some lines of a run that depends on time, and adds the time of each step.
+    /// Formats some lines of a run that depends on time as a story: each step with its time, the new state and the
+    /// facts.
     pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
         inner::shrunk::story_of(&Vec::from_iter(&all_to_inner(events.iter().copied())), nodes)
     }
@@ -201,7 +202,7 @@ pub mod selection {
             originals(&recording.lines, &copy.lines, self.to_inner().of(&copy))
         }
 
-        /// Does the same for some lines of a trace, which replace those of `why` and `causes`.
+        /// Returns the selected ones of `lines`, which replace the lines of `why` and `causes`.
         pub fn among<'r>(&self, recording: &Recording, lines: Vec<&'r Line>) -> Vec<&'r Line> {
             let copies = all_to_inner(lines.iter().copied());
             let selected = self.to_inner().among(&recording.to_inner(), copies.iter().collect());

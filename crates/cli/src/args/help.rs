@@ -92,7 +92,7 @@ pub(crate) fn command() -> clap::Command {
     command_with(Vec::new())
 }
 
-/// Does the same with further commands, which bring their own examples.
+/// Returns the definition of the command line with further commands, which bring their own examples.
 pub(crate) fn command_with(extensions: Vec<clap::Command>) -> clap::Command {
     let cli = Cli::command().after_help(EXIT_CODES).mut_subcommands(|command| {
         let mut text = "Examples:\n".to_owned();

@@ -41,7 +41,8 @@ pub(crate) fn of_seed(opened: &Opened, seed: u64) -> Result<Option<FailureFile>,
     of_run(drawn.as_deref().unwrap_or(opened.ready.as_ref()), seed)
 }
 
-/// Does the same for a failure of a hunt. After an interrupt, the file has all but the fingerprints of the run.
+/// Repeats the failure of a hunt and describes it. After an interrupt, the file has all but the fingerprints of the
+/// run.
 pub(crate) fn of_found(found: &Found) -> Result<Option<FailureFile>, Failure> {
     let file = match of_run(&*found.drawn, found.seed)? {
         None if interrupt::is_set() => {

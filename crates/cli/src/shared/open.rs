@@ -51,7 +51,7 @@ pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Ope
     Ok(opened)
 }
 
-/// Does the same, but starts no server.
+/// Reads a scenario and prepares it for its protocol, but starts no server.
 pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     if catalog.stored.is_empty() && travel::is_archive(&args.scenario) {
         return Err(Failure::Bad(format!("{}: {}", args.scenario.display(), travel::OTHER_COMMANDS)));
@@ -148,7 +148,7 @@ pub(crate) fn playable(scenario: &Scenario, finished: &Finished) -> Result<(), F
     Err(Failure::Scenario(scenario.error(vec![problem])))
 }
 
-/// Does the same for a scenario that has not run yet.
+/// Plays a schedule if that is cheap, and rejects it with advice if it has an impossible line.
 pub(crate) fn check_schedule(opened: &Opened) -> Result<(), Failure> {
     if opened.scenario.file.schedule.is_none() || !opened.ready.kind().is_cheap_to_repeat {
         return Ok(());

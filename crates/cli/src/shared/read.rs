@@ -27,7 +27,7 @@ impl Kind {
         Kind::of_text(&String::from_utf8_lossy(&bytes))
     }
 
-    /// Does the same for the text of a file.
+    /// Recognises the text of a file by its keys. Broken text is treated as a scenario.
     pub fn of_text(text: &str) -> Kind {
         let value: Value = json_of(text).unwrap_or_default();
         if Kind::KEYS_OF_EXPERIMENTS.iter().any(|key| value.get(key).is_some()) && value.get("protocol").is_none() {
@@ -75,7 +75,8 @@ pub(crate) fn scenario(catalog: &Catalog, name: &Path, overrides: &[String]) -> 
     scenario_of_size(catalog, name, overrides, |_| None)
 }
 
-/// Does the same as [`scenario`]. If the name is that of a protocol, `size` can replace its usual number of nodes.
+/// Reads a scenario as far as possible. If the name is that of a protocol, `size` can replace its usual number of
+/// nodes.
 pub(crate) fn scenario_of_size(
     catalog: &Catalog,
     name: &Path,

@@ -49,7 +49,8 @@ pub fn violation(part: &Part, size: usize, steps: &mut u64, limit: u64) -> Optio
     violation_among(&part.key, (all.len(), &|place| all[place].clone()), size, steps, limit)
 }
 
-/// Does the same for `count` operations, which `placed` returns by their index.
+/// Returns the evidence from the first window without a valid order among `count` operations, which `placed` returns by
+/// their index.
 pub(super) fn violation_among(
     key: &Option<String>,
     (count, placed): (usize, &dyn Fn(usize) -> Placed),

@@ -117,7 +117,7 @@ impl Builder {
         })
     }
 
-    /// Does the same for lists of numbers, which need not be formatted.
+    /// Adds a transaction on lists of numbers, which need not be formatted.
     #[doc(hidden)]
     pub fn add_on_lists(
         &mut self,

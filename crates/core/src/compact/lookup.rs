@@ -50,7 +50,7 @@ impl<K, V> Lookup<K, V> {
         self.sorted_where(|_, _| true)
     }
 
-    /// Does the same for the entries that `wanted` accepts.
+    /// Returns the entries that `wanted` accepts, in the order of their keys.
     pub fn sorted_where(&self, wanted: impl Fn(&K, &V) -> bool) -> Vec<(&K, &V)>
     where
         K: Ord,

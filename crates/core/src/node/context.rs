@@ -377,7 +377,7 @@ impl<'a, N: Node> Context<'a, N> {
         }
     }
 
-    /// Does the same with a line of an external program or its machine. Its family has a fact for such lines.
+    /// Adds a line of an external program or its machine to the trace. Its family has a fact for such lines.
     #[doc(hidden)]
     pub fn log_as(&mut self, kind: LogKind, text: impl FnOnce() -> String)
     where

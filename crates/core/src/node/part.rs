@@ -56,7 +56,7 @@ impl<N: Node> Context<'_, N> {
         self.lend_through::<Direct, P, T>(key, step)
     }
 
-    /// Does the same as [`Context::lend`] for a part that `H` describes.
+    /// Runs a handler of a part that `H` describes. See [`Context::lend`] for its effects and replies.
     #[doc(hidden)]
     pub fn lend_through<H: Hosting<N, P>, P: Node, T>(
         &mut self,

@@ -159,7 +159,8 @@ pub fn form_of_path(path: &str) -> String {
     form_with(path, |name| is_word(name) || is_camel_case(name))
 }
 
-/// Does the same for a file from mkstemp(3) or the like. Its random part can consist of plain letters and `_`.
+/// Replaces the parts that vary with `*`, in the path of a file from mkstemp(3) or the like. Its random part can
+/// consist of plain letters and `_`.
 pub fn form_of_temporary_path(path: &str) -> String {
     const RANDOM_MIN: usize = 6;
 

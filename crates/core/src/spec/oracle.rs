@@ -303,7 +303,7 @@ impl CheckResults {
         self.check(place, ensure(condition, evidence));
     }
 
-    /// Does the same as [`CheckResults::check`] for the invariant with this name.
+    /// Reports a check of the invariant with this name. For a violation, `result` contains a sentence of evidence.
     ///
     /// # Panics
     /// Panics if the family has no such invariant. The run then fails with the names that it has.
@@ -316,10 +316,10 @@ impl CheckResults {
         self.check(place, result);
     }
 
-    /// Does the same as [`CheckResults::require`] for the invariant with this name.
+    /// Reports a check of the named invariant that consists of one condition. Calls `evidence` only if it is false.
     ///
     /// # Panics
-    /// Panics in the same case as [`CheckResults::check_named`].
+    /// Panics if the family has no such invariant.
     #[track_caller]
     pub fn require_named(&mut self, name: &str, condition: bool, evidence: impl FnOnce() -> String) {
         self.check_named(name, ensure(condition, evidence));

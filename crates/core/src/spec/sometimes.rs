@@ -126,7 +126,8 @@ impl Sometimes {
         self.missed_in_run().chain(properties.map(move |(name, _)| never_true(name) + advice))
     }
 
-    /// Does the same without the properties, which another run may satisfy.
+    /// Returns one sentence for each assertion that has never been true, except for the properties, which another run
+    /// may satisfy.
     #[doc(hidden)]
     pub fn missed_in_run(&self) -> impl Iterator<Item = String> {
         self.0.iter().filter(|(_, entry)| **entry == Entry::Needed(false)).map(|(name, _)| never_true(name))

@@ -84,7 +84,7 @@ impl ActiveFaults {
         self.of(node).rev().find_map(|active| kind(active.node_fault).map(|found| (active.by, found)))
     }
 
-    /// Does the same for the slowdown with the longest times.
+    /// Returns the slowdown of a node with the longest times among those that `kind` accepts, with its occurrence.
     fn slowest(&self, node: NodeId, kind: impl Fn(NodeFault) -> Option<Span>) -> Option<(usize, Span)> {
         if self.latest_wins {
             return self.find(node, kind);

@@ -17,7 +17,7 @@ impl Network {
         (!self.is_cut(from, to)).then(|| self.changed_fate(now, from, to, size))
     }
 
-    /// Does the same with the random numbers of other links.
+    /// Draws the fate of a packet from the random numbers of `links`. Returns `None` if the link is cut.
     pub fn fate_on(&mut self, links: &mut Links, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Option<Fate> {
         self.select_kinds(&[]);
         std::mem::swap(&mut self.links, links);

@@ -191,7 +191,7 @@ impl Network {
         }
     }
 
-    /// Does the same for a packet that has messages of these kinds.
+    /// Determines which changes affect the next packet, which has messages of these kinds.
     pub fn select_kinds(&mut self, kinds: &[&str]) {
         for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
             changed.is_selected = kinds.iter().any(|kind| changed.kinds.iter().any(|name| is_named(kind, name)));

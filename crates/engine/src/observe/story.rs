@@ -36,7 +36,7 @@ impl Story {
         self.lines_within(LINES_MAX)
     }
 
-    /// Does the same for a place with room for more lines.
+    /// Returns at most `lines_max` lines: events in their order, and then summaries.
     #[doc(hidden)]
     pub fn lines_within(&self, lines_max: usize) -> Vec<Sentence> {
         let summaries = self.of_family.iter().filter(|sentence| sentence.at.is_none()).take(SUMMARIES_MAX);

@@ -61,7 +61,7 @@ pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
     play_with(script, script.record, blueprint, &mut |run| run.play_all(script))
 }
 
-/// Does the same as [`play_any`], but the run stalls if the nodes that are up still wait for something at its end.
+/// Runs a schedule. The run stalls if the nodes that are up still wait for something at its end.
 pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
     play_with(script, script.record, blueprint, &mut |run| {
         run.play_all(script)?;

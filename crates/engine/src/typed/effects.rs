@@ -48,8 +48,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         std::mem::forget(std::mem::replace(&mut self.effects, ManuallyDrop::into_inner(list)));
     }
 
-    /// Does the same with less work for the most common steps: those without effects, and those that only send a
-    /// message which can leave at once.
+    /// Carries out the effects of a step. It has a fast path for the most common steps: those without effects, and
+    /// those that only send a message which can leave at once.
     #[inline(always)]
     pub(super) fn carry_out_quickly(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         match self.effects[..] {

@@ -117,7 +117,7 @@ impl Running {
         self.enqueue(source, body, false, cx);
     }
 
-    /// Does the same. With `must_wait`, the program gets the message only when it has answered `init` and `topology`.
+    /// Passes a message to the program. With `must_wait`, it gets it only when it has answered `init` and `topology`.
     pub fn enqueue<H: Hosting>(&mut self, source: &str, body: Value, must_wait: bool, cx: &mut Context<H>) {
         if cx.config().as_maelstrom {
             self.notice_storm(&body, cx);

@@ -181,7 +181,7 @@ pub(crate) fn section<T: DeserializeOwned>(key: &str, value: Value, problems: &m
     section_with(key, value, problems, read)
 }
 
-/// Does the same as [`section`] with this parser.
+/// Parses the value of `key` with this parser. Like [`section`], it records and removes each bad value.
 pub(crate) fn section_with<T>(
     key: &str,
     value: Value,

@@ -225,7 +225,7 @@ impl Shrinker<'_> {
         (2..=FEW_FAULTS).contains(&count) && self.attempt(self.with_other_seeds(&files, OTHER_SEEDS / 2)).is_some()
     }
 
-    /// Does the same for an operation, which can shift the draws that decide what survives a crash.
+    /// Removes one of a few operations that only shifts the draws that decide what survives a crash.
     fn remove_lucky_operation(&mut self) -> bool {
         let count = self.best.file.workload.script.as_ref().map_or(0, Vec::len);
         if !FEW_OPERATIONS.contains(&count) {

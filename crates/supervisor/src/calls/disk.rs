@@ -107,7 +107,7 @@ pub fn report(program: &mut Program, file: Identity, time: i128, tell: impl FnOn
     program.outbox.outputs.extend(changes.map(|(path, change)| Output::Disk(Request::Change { path, change, time })));
 }
 
-/// Does the same for a file whose content has changed now.
+/// Tells the journal about a file whose content has changed now, and passes on the changes.
 pub fn modified(program: &mut Program, open: &OpenFile, tell: impl FnOnce(&mut Journal) -> io::Result<()>) {
     program.machine.times().modify(open.identity, program.clock.stamp());
     report(program, open.identity, program.clock.stamp(), tell);

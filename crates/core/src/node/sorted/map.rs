@@ -21,8 +21,9 @@ pub type Part<'a, K, V, P> = std::iter::Map<std::slice::Iter<'a, (K, V)>, fn(&'a
 pub type EntriesMut<'a, K, V> =
     std::iter::Map<std::slice::IterMut<'a, (K, V)>, fn(&'a mut (K, V)) -> (&'a K, &'a mut V)>;
 
-/// Does the same as `binary_search_by` for distinct items. Most lists are short, and in a long one, the newest keys are
-/// used most. So it looks at the end first, and goes through the last few candidates one by one.
+/// Finds an item among sorted, distinct ones, with the result of `binary_search_by`. Most lists are short, and in a
+/// long one, the newest keys are used most. So it looks at the end first, and goes through the last few candidates one
+/// by one.
 #[inline]
 pub(super) fn search<T>(sorted: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
     const FEW: usize = 6;

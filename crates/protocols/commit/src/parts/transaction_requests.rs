@@ -42,7 +42,8 @@ pub fn gather(op: &Op, sites: u32, read: &SortedMap<Site, Vec<Value>>) -> Vec<Va
     gather_from(op.steps.iter().map(|step| (*step, step.key().site(sites))), read)
 }
 
-/// Does the same for any kind of participant. Each step comes with the participant that has executed it.
+/// Combines what participants of any kind have read into the results of a transaction. Each step comes with the
+/// participant that has executed it.
 pub(crate) fn gather_from<P: Ord + Copy>(
     steps: impl Iterator<Item = (Step, P)>,
     read: &SortedMap<P, Vec<Value>>,

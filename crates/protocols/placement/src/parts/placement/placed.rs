@@ -26,7 +26,7 @@ impl Placed {
         Placed::salted(rules, members, Salt::NONE)
     }
 
-    /// Does the same with a salt.
+    /// Creates the placement for these rules and members, with points on the ring that depend on a salt.
     pub(crate) fn salted(rules: &Rules, members: impl IntoIterator<Item = Member>, salt: Salt) -> Self {
         let mut placed = match rules.scheme {
             Scheme::Ring => return Placed::Ring(Ring::salted(members, rules.virtual_nodes, rules.hash_bits, salt)),

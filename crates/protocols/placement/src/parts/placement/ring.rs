@@ -49,7 +49,7 @@ impl Ring {
         Ring::salted(members, virtual_nodes, bits, Salt::NONE)
     }
 
-    /// Does the same, but the points depend on a salt. The positions of keys do not.
+    /// Creates a ring with these members, whose points depend on a salt. The positions of keys do not.
     #[doc(hidden)]
     pub fn salted(members: impl IntoIterator<Item = Member>, virtual_nodes: u32, bits: u32, salt: Salt) -> Self {
         let mut ring = Ring { salt, ..Ring::new(virtual_nodes, bits) };

@@ -103,7 +103,7 @@ impl Requests {
         Some(&known.op)
     }
 
-    /// Does the same for a write of a register, whose key and value the disk shows.
+    /// Checks a write of a register that a node has made for a request. The disk shows its key and value.
     pub fn wrote(
         &mut self,
         node: NodeId,
