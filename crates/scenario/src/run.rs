@@ -87,7 +87,8 @@ impl Prepared {
 
     fn run_timed(&self, seed: u64, options: &mut RunOptions, surroundings: &Surroundings) -> AnyOutcome {
         let mut blueprint = self.timed_blueprint(seed);
-        blueprint.surroundings = Surroundings { salt: blueprint.surroundings.salt, ..surroundings.clone() };
+        let Surroundings { salt, corrects_mistakes, .. } = blueprint.surroundings;
+        blueprint.surroundings = Surroundings { salt, corrects_mistakes, ..surroundings.clone() };
         let limits = |is_needed: fn(&Metric) -> bool| self.limits.iter().any(|limit| is_needed(&limit.metric));
         blueprint.counts_losses = options.counts_losses || limits(Metric::counts_losses);
         blueprint.tells_story = options.story || limits(|metric| matches!(metric, Metric::OfFamily(_)));
