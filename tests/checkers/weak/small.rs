@@ -5,7 +5,7 @@
 //! return come after `@`. Without a return time the operation is open. Without any times, the n-th operation of a
 //! process takes from 10 n to 10 n + 9.
 
-use splitbrain::consistency::weak::{Action, Ending, Moment, Record, Registers};
+use splitbrain::consistency::weak::{Action, Ending, Record, Registers, Timestamp};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
@@ -73,7 +73,7 @@ pub fn records(history: &[Small]) -> Vec<Record> {
     moments.sort_unstable();
     let moment = |time: i64, is_ret: bool, number: usize| {
         let place = moments.iter().position(|known| *known == (time, is_ret, number)).unwrap() as u64;
-        Moment { place, time: Some(time) }
+        Timestamp { place, time: Some(time) }
     };
     let record = |(number, op): (usize, &Small)| {
         let value = (op.value > 0).then(|| op.value.to_string());

@@ -5,16 +5,20 @@ use crate::linearizable::turns::{CheckedHistory, Limits, judge_and};
 
 /// A moment at which an operation may have taken effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Moment {
+pub struct LinearizationPoint {
     /// The index of the operation.
     pub operation: u32,
     /// The index of the operation whose call comes just before the moment.
     pub after_call_of: u32,
 }
 
+#[deprecated = "use `LinearizationPoint`"]
+#[doc(hidden)]
+pub type Moment = LinearizationPoint;
+
 /// Checks all objects of a history. For each object with a valid order, returns the moments of its operations in that
 /// order.
-pub fn moments(parts: &[Part], limits: Limits) -> (CheckedHistory, Vec<Moment>) {
+pub fn moments(parts: &[Part], limits: Limits) -> (CheckedHistory, Vec<LinearizationPoint>) {
     let mut moments = Vec::new();
     let checked = judge_and(parts, limits, |part, order| {
         // An operation takes effect once it and all earlier ones in the order have been called.
@@ -22,7 +26,7 @@ pub fn moments(parts: &[Part], limits: Limits) -> (CheckedHistory, Vec<Moment>) 
         for place in order {
             let placed = &part.operations[*place as usize];
             let last = latest.filter(|latest| latest.span.call > placed.span.call).unwrap_or(placed);
-            moments.push(Moment { operation: placed.operation, after_call_of: last.operation });
+            moments.push(LinearizationPoint { operation: placed.operation, after_call_of: last.operation });
             latest = Some(last);
         }
     });

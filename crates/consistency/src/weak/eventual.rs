@@ -12,7 +12,7 @@
 //! A history without a quiet read of a written key shows nothing, and the result is *undecided*.
 
 use super::judge::{Pattern, Verdict, Violation};
-use super::registers::{Moment, Registers, Source};
+use super::registers::{Registers, Source, Timestamp};
 use super::staleness::untimed;
 use super::story::Story;
 use splitbrain_core::node::Nanos;
@@ -63,14 +63,14 @@ fn disagreement(history: &Registers, reads: &[usize]) -> Option<Violation> {
     Some(story.end(Pattern::Disagreement))
 }
 
-fn is_quiet(call: Moment, end: Moment, within: Nanos) -> bool {
+fn is_quiet(call: Timestamp, end: Timestamp, within: Nanos) -> bool {
     let apart = || i128::from(call.time.unwrap_or_default()) - i128::from(end.time.unwrap_or_default());
     call.place > end.place && (within == Nanos::ZERO || apart() > i128::from(within.0))
 }
 
 /// Returns the end of the last write to each key; `None` if the end is unknown or the key was never written.
-fn last_ends(history: &Registers) -> Vec<Option<Moment>> {
-    let mut ends: Vec<Option<Moment>> = vec![None; history.keys.len()];
+fn last_ends(history: &Registers) -> Vec<Option<Timestamp>> {
+    let mut ends: Vec<Option<Timestamp>> = vec![None; history.keys.len()];
     for (write, op) in history.ops.iter().enumerate().filter(|(_, op)| op.is_write) {
         // An open write appears here only if its value was read.
         let seen = history.readers[write].iter().filter_map(|read| history.ops[*read].ret);

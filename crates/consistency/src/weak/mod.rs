@@ -42,6 +42,10 @@ mod translate;
 
 pub use judge::{Budget, Judgement, Pattern, Verdict, Violation, check, strongest, strongest_of, survey};
 pub use model::{Bound, Model};
-pub use registers::{Action, Ending, Moment, Record, Registers};
+pub use registers::{Action, Ending, Record, Registers, Timestamp};
 pub use staleness::{smallest_delay, smallest_lag};
 pub use translate::registers;
+
+#[deprecated = "use `Timestamp`"]
+#[doc(hidden)]
+pub type Moment = Timestamp;

@@ -5,7 +5,7 @@ use splitbrain_core::node::SortedSet;
 
 /// The time of a call or a return.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Moment {
+pub struct Timestamp {
     /// The index among all calls and returns of the history. Each index is unique.
     pub place: u64,
     /// The time in nanoseconds, if the history has times.
@@ -25,7 +25,7 @@ pub enum Action {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
     /// It succeeded and returned at this moment.
-    Returned(Moment),
+    Returned(Timestamp),
     /// It had no effect.
     Failed,
     /// It may have taken effect at any time after its call, or never. The result of an open read is ignored.
@@ -42,7 +42,7 @@ pub struct Record {
     /// The operation and its value.
     pub action: Action,
     /// The time of its call.
-    pub call: Moment,
+    pub call: Timestamp,
     /// The outcome.
     pub end: Ending,
     /// Its line in the history, for messages.
@@ -59,9 +59,9 @@ pub(super) struct Op {
     pub is_write: bool,
     /// The value written or returned; `None` is the initial value.
     pub value: Option<String>,
-    pub call: Moment,
+    pub call: Timestamp,
     /// The time of its return; `None` if it is open.
-    pub ret: Option<Moment>,
+    pub ret: Option<Timestamp>,
     pub line: u32,
 }
 

@@ -23,7 +23,7 @@
 //! In both cases, a read must not return a value whose write was called only after the read had returned.
 
 use super::judge::{Pattern, Verdict, Violation};
-use super::registers::{Moment, Registers, Source};
+use super::registers::{Registers, Source, Timestamp};
 use super::story::Story;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
@@ -42,7 +42,7 @@ enum Measure {
 }
 
 impl Measure {
-    fn at(self, moment: Moment) -> Instant128 {
+    fn at(self, moment: Timestamp) -> Instant128 {
         match self {
             Measure::Place => i128::from(moment.place),
             Measure::Time(_) => i128::from(moment.time.unwrap_or_default()),
@@ -95,7 +95,7 @@ pub(super) fn within(history: &Registers, delay: Nanos) -> Verdict {
 
 /// Returns the reason if the operations have no times that could be compared.
 pub(super) fn untimed(history: &Registers) -> Option<String> {
-    let is_timed = |moment: Moment| moment.time.is_some();
+    let is_timed = |moment: Timestamp| moment.time.is_some();
     let op = history.ops.iter().find(|op| !is_timed(op.call) || op.ret.is_some_and(|ret| !is_timed(ret)))?;
     Some(format!("the operation on line {} has no time", op.line))
 }

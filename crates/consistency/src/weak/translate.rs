@@ -8,7 +8,7 @@
 //! this type is left out if it had no effect and observed nothing. Otherwise the history cannot be checked. This
 //! includes a compare-and-set that found another value, because it has observed something.
 
-use super::registers::{Action, Ending, Moment, Record, Registers};
+use super::registers::{Action, Ending, Record, Registers, Timestamp};
 use crate::history::{End, History, MISMATCH, Operation, Value};
 use splitbrain_core::compact::Lookup;
 
@@ -54,7 +54,7 @@ fn record(operation: &Operation) -> Result<Option<Record>, String> {
             ));
         }
     };
-    let time = |time: Option<i64>, place: u32| Moment { place: u64::from(place), time };
+    let time = |time: Option<i64>, place: u32| Timestamp { place: u64::from(place), time };
     Ok(Some(Record {
         process: operation.process,
         key: name(operation.key.as_ref()),

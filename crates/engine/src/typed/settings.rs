@@ -35,7 +35,7 @@ impl<N: Node> Settings<N> {
         known_after(self.variants.as_ref()?, &self.derived, config, change)
     }
 
-    /// Does the same, but derives an unknown configuration if it can.
+    /// Returns the number of the configuration that follows from a change, and derives an unknown one if it can.
     #[cold]
     pub fn apply(&mut self, before: usize, change: &str) -> Result<usize, String> {
         if let Some(after) = self.after(before, change) {
