@@ -1,0 +1,76 @@
+about: n3 and n4 return to the chain, and only n4 has copied the first entries
+protocol: chain-replication
+nodes: 7
+config: { batch: 2, misses: 2, view_servers: 1 }
+schedule:
+  - deliver n3->n2 Follow#1
+  - deliver n2->n3 Agreement#1
+  - fire n3 ping
+  - fire n3 ping
+  - fire n1 views(election)
+  - fire n3 ping
+  - deliver n3->n1 Propose#1
+  - deliver n1->n2 NewView#1
+  - fire n2 ping
+  - fire n2 ping
+  - fire n2 ping
+  - deliver n2->n1 Propose#1
+  - deliver n2->n1 Ping#3
+  - deliver n1->n2 NewView#3
+  - deliver n2->n5 NewView#1
+  - deliver n5->n2 Follow#1
+  - deliver n2->n5 Agreement#1
+  - deliver n5->n6 NewView#1
+  - deliver n6->n5 Follow#2
+  - deliver n5->n6 Agreement#1
+  - crash n7 after-send 2
+  - fire n6 ping
+  - fire n7 ping
+  - deliver n6->n7 NewView#2
+  - restart n7
+  - deliver n7->n1 Propose#1
+  - deliver n1->n5 NewView#3
+  - deliver n1->n2 NewView#4
+  - deliver n5->n2 Follow#2
+  - deliver n2->n5 Agreement#2
+  - deliver n5->n2 Appended#2
+  - deliver n5->n6 NewView#2
+  - deliver n6->n5 Follow#3
+  - deliver n5->n6 Agreement#2
+  - deliver n6->n7 NewView#3
+  - deliver n7->n6 Follow#3
+  - deliver n6->n7 Agreement#1
+  - deliver n6->n5 Appended#2
+  - deliver n7->n3 NewView#1
+  - deliver n7->n6 Appended#1
+  - deliver n3->n7 Follow#1
+  - deliver n7->n4 NewView#1
+  - deliver n4->n7 Follow#1
+  - deliver n7->n3 Agreement#1
+  - deliver n3->n7 Appended#1
+  - deliver n7->n4 Agreement#1
+  - deliver n4->n7 Appended#1
+  - fire n2 ping
+  - deliver n2->n5 Append#2
+  - deliver n5->n6 Append#1
+  - fire n7 ping
+  - deliver n6->n7 Append#1
+  - deliver n7->n4 Append#2
+  - deliver n7->n1 Propose#2
+  - deliver n1->n2 NewView#5
+  - deliver n1->n6 NewView#4
+  - deliver n2->n5 NewView#3
+  - deliver n5->n2 Follow#3
+  - deliver n2->n5 Agreement#3
+  - deliver n6->n5 Follow#4
+  - deliver n5->n6 Agreement#3
+  - fire n6 ping
+  - deliver n6->n7 NewView#5
+  - deliver n7->n6 Follow#4
+  - deliver n6->n7 Agreement#2
+  - deliver n7->n3 NewView#2
+  - deliver n3->n7 Follow#2
+  - deliver n7->n3 Agreement#2
+  - deliver n3->n4 NewView#5
+  - deliver n4->n3 Follow#2
+  - deliver n3->n4 Agreement#1
