@@ -251,15 +251,3 @@ impl<'a> Tally<'a> {
         self.results.counts(self.search.family.invariants)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use splitbrain_engine::observe::checks::GENERIC;
-
-    #[test]
-    fn the_generic_invariants_are_those_of_seeded_runs() {
-        let names: Vec<&str> = GENERIC.iter().map(|invariant| invariant.name).collect();
-        assert_eq!(names, [DURABLE_BEFORE_SEND, FACT_BEFORE_SEND, NO_PANIC, UNREQUESTED, TIME_ADVANCES]);
-    }
-}

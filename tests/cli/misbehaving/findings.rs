@@ -2,6 +2,8 @@
 //! must never look like a failure of splitbrain itself.
 
 use crate::misbehaving::{Ran, TIMED, misbehaving, scenario};
+use serde_json::Value;
+use splitbrain::engine::observe::checks::GENERIC;
 
 /// Each mistake with the commands that must report it, the check, and a part of the evidence. The commands are `r`un,
 /// `t`race, `e`xplore, and `p` for the trace of a schedule.
@@ -69,6 +71,35 @@ fn every_command_finds_it() {
                 'e' => assert!(ran.out.contains("\nschedule\n"), "{how}: {}", ran.out),
                 _ => assert!(ran.out.contains(" VIOLATED ") && ran.out.contains("starts"), "{how}: {}", ran.out),
             }
+        }
+    }
+}
+
+/// The exhaustive search has its own code for these checks. The engine must find the same violations.
+#[test]
+fn the_generic_invariants_of_a_search_are_those_of_seeded_runs() {
+    let timed = scenario("generic", TIMED);
+    let played = scenario("generic-played", "");
+    for check in GENERIC.iter().map(|invariant| invariant.name) {
+        let report = |args: &[&str]| -> Value {
+            let out = if check == "durable-before-send" { crate::splitbrain(args).out } else { misbehaving(args).out };
+            serde_json::from_str(&out).unwrap_or_else(|error| panic!("{args:?}: {error} in {out}"))
+        };
+        let (file, mistake) = match check {
+            "durable-before-send" => ("raft", "config.bugs=[vote-not-persisted]"),
+            "unannounced" => (timed.as_str(), "config.how=presupposes-unlisted"),
+            "no-panic" => (timed.as_str(), "config.how=panics-in-message"),
+            "unrequested" => (timed.as_str(), "config.how=answers-nobody"),
+            "time-advances" => (timed.as_str(), "config.how=lazy-for-ever"),
+            _ => panic!("add a mistake that violates `{check}`"),
+        };
+        let search = ["explore", file, "--requests", "1", "--depth", "3", "--json"];
+        assert_eq!(report(&search)["violation"], Value::Null, "{check} without the mistake");
+
+        let found = report(&[&search[..], &["--set", mistake, "--out", &played]].concat());
+        assert_eq!(found["violation"]["check"], check, "{found}");
+        for run in [&["run", &played, "--json"][..], &["run", file, "--set", mistake, "--json"]] {
+            assert_eq!(report(run)["ending"]["violated"]["invariant"], check, "{run:?}");
         }
     }
 }
