@@ -1,6 +1,7 @@
 //! Compares `docs/reference.md` with the protocols, families and keys that it describes. With `SNAPSHOTS=overwrite`,
 //! the test writes the page anew.
 
+use crate::splitbrain;
 use serde_json::Value;
 use snapbox::{Data, assert_data_eq};
 use splitbrain::engine::observe::checks::GENERIC;
@@ -116,12 +117,40 @@ fn the_reference_describes_what_there_is() {
     assert_data_eq!(reference(), Data::read_from(&path, None).raw());
 }
 
-/// Every fact of a built-in family says when a node emits it.
+/// Every fact of a built-in family has a sentence of its own, which says when a node emits it.
 #[test]
 fn every_fact_is_explained() {
+    let listed = splitbrain(&["list", "facts", "--json"]).json();
+    let listed = listed["facts"].as_array().unwrap();
     for entry in built_in() {
+        let of_family: Vec<&Value> = listed.iter().filter(|one| one["family"] == entry.family.name).collect();
         for fact in entry.family.facts {
             assert!(fact.about.trim().len() > 20 && fact.about.ends_with('.'), "{}", fact.name);
+            let same = of_family.iter().filter(|one| one["about"] == fact.about.trim());
+            assert_eq!(same.map(|one| &one["name"]).collect::<Vec<_>>(), [fact.name], "{}", fact.about);
         }
+    }
+}
+
+/// Several families have each of these facts, with other sentences and fields.
+#[test]
+fn explain_describes_the_fact_that_a_protocol_emits() {
+    for (protocol, name, words) in [
+        ("raft", "Elected", "has become the leader of the term"),
+        ("sharded-log", "Elected", "has become the leader of a group"),
+        ("model-store", "Stored", "copy of an object has changed"),
+        ("hash-table", "Stored", "has durably stored a copy of a key"),
+    ] {
+        let entries = built_in();
+        let family = entries.iter().find(|entry| entry.name == protocol).unwrap().family.name;
+        let articles = splitbrain(&["explain", name, "--json"]).json();
+        let what = format!("a fact of the family {family}");
+        let lines = &articles.as_array().unwrap().iter().find(|article| article["what"] == what).unwrap()["lines"];
+        assert!(lines[0].as_str().unwrap().contains(words), "{protocol}: {lines}");
+
+        let trace = splitbrain(&["trace", protocol, "--set", "run.for=1s", "--facts", "--about", name]).out;
+        let emitted = trace.lines().find_map(|line| line.split_once(&format!("fact {name} {{")));
+        let fields = emitted.expect(protocol).1.split(' ').filter_map(|word| word.strip_suffix(':'));
+        assert_eq!(lines[1], format!("fields: {}", fields.collect::<Vec<_>>().join(", ")), "{protocol}");
     }
 }
