@@ -81,11 +81,24 @@ fn a_trace_can_be_written_to_a_file() {
     assert!(printed.contains("violated") && std::fs::read_to_string(path).unwrap() == printed);
 }
 
+/// No seed completes 900 operations. But a limit just above the worst of ten seeds fails only with bad luck.
 #[test]
 fn cause_says_when_a_failure_needs_no_luck() {
-    let slow = raft(r#""run": { "for": "1s" }, "expect": { "done-at-least": 900 }"#);
-    let ran = splitbrain(&["cause", &file("options-cause", slow), "--futures", "3", "--json"]);
-    assert!(ran.json()["conclusion"].as_str().unwrap().contains("needs no luck"), "{}{}", ran.out, ran.err);
+    let path = file("options-cause", raft(r#""run": { "for": "1s" }"#));
+    let done = |seed: u64| splitbrain(&["run", &path, "--seed", &seed.to_string(), "--json"]).json();
+    let mut runs: Vec<_> = (0..10).map(|seed| (done(seed)["clients"]["done"].as_u64().unwrap(), seed)).collect();
+    runs.sort_unstable();
+    let [(worst, seed), .., (best, _)] = runs[..] else { unreachable!() };
+    assert!(worst < best && best < 900, "{runs:?}");
+
+    for (limit, is_certain) in [(900, true), (worst + 1, false)] {
+        let (seed, limit) = (seed.to_string(), format!("expect.done-at-least={limit}"));
+        let found = splitbrain(&["cause", &path, "--seed", &seed, "--set", &limit, "--futures", "6", "--json"]).json();
+        let steps = found["steps"].as_array().unwrap();
+        assert_eq!(steps[0]["failing"] == 6, is_certain, "{found}");
+        assert_eq!(steps.iter().all(|step| step["failing"] == 6), is_certain, "{found}");
+        assert_eq!(found["conclusion"].as_str().unwrap().contains("needs no luck"), is_certain, "{found}");
+    }
 }
 
 #[test]
