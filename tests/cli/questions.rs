@@ -351,9 +351,21 @@ fn a_caption_names_all_that_disturbs_the_network() {
     assert!(ran.out.contains(phrases), "{}", ran.out);
 }
 
+/// Returns the cells of the column for the varied value, from the table that `chart` prints for one series.
+fn labels<'a>(ran: &'a Ran, series: &str) -> Vec<&'a str> {
+    let rows = ran.out.lines().filter_map(|line| line.strip_prefix(series));
+    rows.filter_map(|row| row.trim().split("  ").next()).collect()
+}
+
 #[test]
 fn an_option_in_per_cent_is_not_scaled_again() {
-    let options = "hash-ring --set placement=bounded-load --set run.for=1s --vary slack=5,25 --measure load-max";
-    let (_, ran) = ask("slack", &[], &format!("{options} --seeds 0..2"));
-    assert!(ran.out.contains(" 25 ") && !ran.out.contains("2500"), "{}", ran.out);
+    // With one point per node the ring is so uneven that the fullest node reaches its bound, 1 + slack / 100.
+    let ring = "hash-ring --set placement=bounded-load --set vnodes=1 --set run.for=1s --measure load-max --seeds 0..2";
+    let (found, ran) = ask("slack", &[], &format!("{ring} --vary slack=5,10"));
+    near(&found, &[1.05, 1.10], 0.001);
+    assert_eq!(labels(&ran, "hash-ring"), ["5", "10"], "{}", ran.out);
+
+    // A probability is a fraction, so its labels are scaled.
+    let (_, ran) = ask("slack", &[], &format!("{ring} --vary loss=0.05,0.1"));
+    assert_eq!(labels(&ran, "hash-ring"), ["5 %", "10 %"], "{}", ran.out);
 }
