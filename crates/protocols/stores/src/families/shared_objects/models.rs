@@ -2,7 +2,7 @@
 
 use super::SharedObjects;
 use super::load::{GUARDED, KEYS_PER_LOCK};
-use splitbrain_consistency::weak::{self, Budget, Ending, Model, Moment, Record, Registers, Verdict};
+use splitbrain_consistency::weak::{self, Budget, Ending, Model, Record, Registers, Timestamp, Verdict};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::spec::family::invariant;
@@ -72,7 +72,7 @@ fn records(history: &History<SharedObjects>) -> Vec<Record> {
     let (mut records, mut open) = (Vec::<Record>::new(), SortedMap::new());
     for (place, event) in history.iter().enumerate() {
         let Some((key, written)) = event.op.action.on_register() else { continue };
-        let moment = Moment { place: place as u64, time: i64::try_from(event.time.0).ok() };
+        let moment = Timestamp { place: place as u64, time: i64::try_from(event.time.0).ok() };
         match (&event.stage, open.remove(&event.process)) {
             (Stage::Invoke, _) => {
                 open.insert(event.process, records.len());
