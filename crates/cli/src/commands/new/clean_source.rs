@@ -63,12 +63,10 @@ fn without(text: &str, is_removed: impl Fn(&str) -> bool) -> String {
         }
 
         // The statement continues with the deeper lines, and with the line that closes its brackets.
-        let mut last = line;
-        while let Some(next) = lines.next_if(|next| depth(next) > depth(line) || !last.ends_with(';')) {
-            last = next;
-        }
+        let closes = |next: &str| depth(next) == depth(line) && next.trim_start().starts_with(['}', ']', ')']);
+        while lines.next_if(|next| depth(next) > depth(line) || closes(next)).is_some() {}
     }
-    kept.join("\n") + "\n"
+    kept.into_iter().map(|line| line + "\n").collect()
 }
 
 /// Adds a line, and closes the gaps that removed statements have left before it.
