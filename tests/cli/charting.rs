@@ -49,7 +49,7 @@ fn scenarios_become_the_series_of_one_chart_and_its_file_draws_the_same() {
     assert_eq!(serving("raft"), [true, true, true, false, false]);
     assert_eq!(serving("multi-paxos"), [true, true, true, false, false]);
     assert_eq!(serving("two-phase-commit"), [true, false, false, false, false]);
-    assert!(!read_to_string(here.join(format!("output/charts/{name}.svg"))).unwrap().contains("99.9"));
+    assert!(!read_to_string(here.join(format!("output/charts/{name}.svg"))).unwrap().contains("% interval"));
 
     assert_eq!(in_folder(&here, "chart mine.json --scale 1").code, 0);
     assert_eq!(values(&here, "mine"), found);

@@ -77,8 +77,8 @@ fn exactly_none_of_some_runs_is_told_with_its_bound() {
     let measured = measured(&one);
     let bounds = bounds(&one, &measured);
     let none = bounds.iter().find(|bound| bound.sample == Sample::Outcome(false)).expect("nothing from 3 on");
-    // The bound for 0 of 20, from Newcombe (1998, table I).
-    assert!((none.most - 0.1611).abs() < 5e-5 && none.runs == 20, "{none:?}");
+    // With a higher share, 0 of 20 would be less likely than one tail of a 99.9 % interval.
+    assert!(((1.0 - none.most).powi(20) - 0.0005).abs() < 1e-8 && none.runs == 20, "{none:?}");
     let text = charted::text(&one, &splitbrain::experiment::findings(&one, &measured), &bounds, &[]);
     assert!(text.contains("exactly 0 of 20 runs at each of ") && text.contains("at most 31.62 % (99.9 %"), "{text}");
     assert!(text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("it predicts 0"), "{text}");
