@@ -4,5 +4,3 @@ nodes: 3
 workload: { clients: 4, roam: 1, timeout: 300ms, mix: { post: 1 } }
 faults: [ crash n3 at 0s forever ]
 run: { for: 1s, after_faults: 20s }
-# The limit on the average does not allow for the time at the dead node.
-expect: { except: [throughput] }

@@ -67,11 +67,13 @@ impl LivenessMonitor {
         }
         if let Some(since) = since {
             self.waits(Wait { client: ended.client, since }, moment);
-            self.detours[ended.client as usize] = 0;
+            let detours = std::mem::take(&mut self.detours[ended.client as usize]);
             self.served[ended.client as usize] = true;
             if since >= serves {
+                // The time that the client has lost at silent nodes says nothing about the speed of the others.
+                let lost = self.bounds.map_or(Nanos::ZERO, |bounds| bounds.attempt * detours);
                 self.done += 1;
-                self.waited += moment.now.saturating_sub(since);
+                self.waited += moment.now.saturating_sub(since + lost);
                 self.look_at_throughput(moment);
             }
         }
