@@ -236,3 +236,10 @@ fn a_model_holds_if_a_stronger_one_does() {
         assert_eq!(check(history.to_str().unwrap(), &["--consistency", model])["verdict"], verdict, "{model}");
     }
 }
+
+/// No event arrives while the node is slow. A fault without an effect would make the run vacuous.
+#[test]
+fn a_slow_node_also_delays_the_events_of_its_pause() {
+    let trace = trace("slow-after-pause", &[]);
+    assert!(trace.lines().any(|line| line.starts_with("2.200000000") && line.ends_with("timer fires")), "{trace}");
+}

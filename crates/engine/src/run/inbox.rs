@@ -194,6 +194,11 @@ impl World<'_> {
         let free_at = self.cluster.now.max(inbox.busy_until);
         let takes = if is_up && !self.inboxes.rests_after_steps { self.step_time(node) } else { Nanos::ZERO };
         self.transport.queue.push(free_at + takes, Event::PollInbox { node });
+
+        // The event may have arrived before the node became slow, for example in a pause.
+        if let Some((by, _)) = self.transport.active_faults.slow(node).filter(|_| takes > Nanos::ZERO) {
+            self.transport.effective.push(by);
+        }
     }
 
     /// Continues with the inbox of a node that has resumed or crashed. Events for a crashed node are lost.
