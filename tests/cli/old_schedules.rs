@@ -80,3 +80,24 @@ fn a_schedule_from_before_pipelining_still_plays() {
     let ran = splitbrain(&["run", "tests/compatibility/39550568/files/former/pipelining.json"]);
     assert!(ran.code == 0 && ran.err.contains("does not pipeline"), "{}{}", ran.out, ran.err);
 }
+
+/// The Raft of 39550568 repeats the round of a late `Confirm`, where the corrected one answers with 0.
+#[test]
+fn a_saved_run_repeats_a_corrected_mistake_only_with_a_planted_bug() {
+    let corrected_answers = |bugs: &[&str]| {
+        let crashes = "crash random every 200ms for 150ms";
+        let saved = serde_json::json!({
+            "source": "written by version 0.1.0 (39550568) with `splitbrain play`", "seed": 0,
+            "protocol": "raft", "nodes": 5, "config": { "reads": "read-index", "bugs": bugs },
+            "network": { "replay": { "chance": 0.2, "after": "500ms..1s" } },
+            "faults": ["crash leader at 1s for 3s", crashes, crashes], "run": { "for": "3s" },
+        });
+        let ran = splitbrain(&["trace", &file("old-confirmations", saved.to_string())]);
+        assert!(ran.err.contains("of an earlier release"), "{}", ran.err);
+        ran.out.lines().filter(|line| line.contains("Confirmed") && line.ends_with("round: 0 }")).count()
+    };
+
+    // Without `check_quorum`, this bug changes nothing else.
+    assert!(corrected_answers(&[]) > 0);
+    assert_eq!(corrected_answers(&["no-check-quorum"]), 0);
+}
