@@ -65,6 +65,11 @@ fn the_planted_bug_of_the_documentation_is_found() {
     let bug = r#"config.bugs=["answers-the-latest"]"#;
     let (code, out, _) = example("mirror", &["sweep", &path, "--seeds", "0..100", "--set", bug]);
     assert!(code == 1 && out.contains("faithful-echo"), "{out}");
+
+    // The trace names the step in which `makes` has returned true. That step gives the wrong answer.
+    let (_, out, _) = example("mirror", &["trace", &path, "--set", bug]);
+    let last: Vec<&str> = out.lines().rev().take(8).collect();
+    assert!(last.iter().any(|line| line.ends_with("planted bug answers-the-latest takes effect")), "{last:#?}");
 }
 
 #[test]

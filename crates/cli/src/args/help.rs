@@ -25,6 +25,7 @@ const EXAMPLES: &[&str] = &[
     "new raft -o mine.json",
     "new raft/leader-crash -o mine.json",
     "new --crate my-protocol",
+    "new --crate my-raft --from raft",
     "validate mine.json",
     "validate raft/leader-crash --resolved",
     "list protocols",

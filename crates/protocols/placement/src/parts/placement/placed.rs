@@ -74,7 +74,8 @@ impl Placed {
     }
 
     /// Returns the owner of each key below `keys`.
-    pub(crate) fn owners(&self, keys: u32) -> Vec<Option<NodeId>> {
+    #[doc(hidden)]
+    pub fn owners(&self, keys: u32) -> Vec<Option<NodeId>> {
         match self {
             Placed::Rendezvous(rendezvous) => rendezvous.owners(keys),
             _ => (0..keys).map(|key| self.owner(key.into())).collect(),
