@@ -15,7 +15,7 @@ impl Paxos {
             return self.send_or_handle(from, Message::Decided { decree, value }, cx);
         }
 
-        // The acceptor could stay silent. A rejection tells the proposer which ballot it must exceed (2.5).
+        // The acceptor could stay silent. A rejection tells the proposer which ballot it must exceed (2.2).
         let Promises { promised, accepted } = self.promises(decree);
         if ballot < promised {
             return self.send_or_handle(from, Message::Nack { decree, ballot, promised }, cx);
@@ -37,8 +37,8 @@ impl Paxos {
             return self.send_or_handle(from, Message::Decided { decree, value }, cx);
         }
 
-        // The proposer of the higher ballot relies on the vote that the promise has reported. An earlier vote for
-        // another value is no reason to refuse: if the votes are split, some must change.
+        // A vote in a lower ballot would make the promise's report of the last vote untrue. An earlier vote for another
+        // value is no reason to refuse: after a split vote, no value could ever get a majority.
         let Promises { promised, accepted } = self.promises(decree);
         let refuses = vote.ballot < promised;
         planted!(cx, Bug::PromiseIgnored => let refuses = false);

@@ -2,7 +2,7 @@
 
 use splitbrain_families::consensus::{Ballot, Decree, Value, Vote};
 
-/// The messages between nodes. Each concerns one decree, except `CatchUp`.
+/// The messages between nodes. Each concerns one decree, except `CatchUp` and `Toss`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
     /// 1a, proposer to acceptors: asks for a promise.
@@ -37,7 +37,7 @@ pub enum Message {
         /// The ballot and the value of the vote.
         vote: Vote,
     },
-    /// Acceptor to proposer: the acceptor has promised a higher ballot. (2.5: "it is probably a good idea to abandon a
+    /// Acceptor to proposer: the acceptor has promised a higher ballot. (2.2: "it is probably a good idea to abandon a
     /// proposal if some proposer has begun trying to issue a higher-numbered one", and to inform its proposer.)
     Nack {
         /// The decree.

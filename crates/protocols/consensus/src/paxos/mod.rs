@@ -30,11 +30,12 @@
 //!
 //! **Leaders.** Any node may consider itself the leader, because safety "is ensured regardless" of the election (2.4).
 //! So every proposer that receives a request may propose. With `leaders_by_coin`, only nodes that have tossed heads
-//! propose. There may be none, one or several of them, and still only one value is chosen.
+//! propose. There may be none, one or several of them, and still only one value is chosen. With
+//! `leader_by_first_head`, they toss one after another. Neither option is in the paper.
 //!
 //! **Liveness.** Two proposers can preempt each other forever (2.4). A preempted proposer therefore waits for a random
 //! time from an interval that doubles each time (`backoff`). Without `backoff` it starts the next ballot at once. Then
-//! even a thousand ballots may choose nothing (`scenarios/paxos/duel-without-backoff.json`). Multi-Paxos adds a
+//! even a thousand ballots may choose nothing (the scenario `paxos/duel-without-backoff`). Multi-Paxos adds a
 //! distinguished proposer to prevent this.
 //!
 //! **Files, by role.** `proposer`, `acceptor` and `learner`. `state` contains the configuration and the disk, `roles`

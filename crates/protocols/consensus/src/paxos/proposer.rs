@@ -36,7 +36,7 @@ impl Paxos {
     pub(super) fn begin_ballot(&mut self, decree: Decree, cx: &mut Context<Self>) {
         let Some(proposal) = self.proposals.get_mut(&decree) else { return };
 
-        // A ballot that this node has used may already have a value. One below another node's would be rejected.
+        // A ballot that this node has used may already have a value, and acceptors reject one below their promise.
         let used = cx.stable().begun(decree).round;
         planted!(cx, Bug::BallotUsedAgain => let used = used.min(proposal.ballot.round));
         let promised = self.acceptors.get(&decree).map_or(0, |own| own.promised.round);
@@ -55,27 +55,6 @@ impl Paxos {
         cx.set_timer(Timer::Retry(decree), cx.config().patience);
         planted!(cx, Bug::NoPreparePhase if proposal.own.is_some() => return self.issue(decree, cx));
         self.send_to_acceptors(Message::Prepare { decree, ballot }, cx);
-    }
-
-    /// Tosses this node's coin for `leader_by_first_head`. On tails, it is the turn of the next node.
-    pub(super) fn toss(&mut self, cx: &mut Context<Self>) {
-        self.leads = cx.choose(2) == 1;
-        if self.leads {
-            return;
-        }
-        match NodeId::all(cx.nodes()).find(|node| *node > cx.id()) {
-            Some(next) => cx.send(next, Message::Toss),
-            None => self.all_tails = cx.config().toss_again,
-        }
-    }
-
-    /// Starts another round of tosses if the last one has found no leader. Only the last node knows that, so two rounds
-    /// never overlap. A client that the other nodes refuse gets here too.
-    pub(super) fn toss_again_if_leaderless(&mut self, cx: &mut Context<Self>) {
-        if self.all_tails {
-            self.all_tails = false;
-            self.send_or_handle(NodeId::default(), Message::Toss, cx);
-        }
     }
 
     /// Counts a promise, and remembers the highest vote that any acceptor reports.
@@ -153,5 +132,26 @@ impl Paxos {
         proposal.preempted += 1;
         proposal.phase = Phase::BackingOff;
         cx.set_timer(Timer::Retry(decree), Span::new(Nanos::ZERO, longest));
+    }
+
+    /// Tosses this node's coin for `leader_by_first_head`. On tails, it is the turn of the next node.
+    pub(super) fn toss(&mut self, cx: &mut Context<Self>) {
+        self.leads = cx.choose(2) == 1;
+        if self.leads {
+            return;
+        }
+        match NodeId::all(cx.nodes()).find(|node| *node > cx.id()) {
+            Some(next) => cx.send(next, Message::Toss),
+            None => self.all_tails = cx.config().toss_again,
+        }
+    }
+
+    /// Starts another round of tosses if the last one has found no leader. Only the last node knows that, so two rounds
+    /// never overlap. Clients try one node after another, so they reach it.
+    pub(super) fn toss_again_if_leaderless(&mut self, cx: &mut Context<Self>) {
+        if self.all_tails {
+            self.all_tails = false;
+            self.send_or_handle(NodeId::default(), Message::Toss, cx);
+        }
     }
 }

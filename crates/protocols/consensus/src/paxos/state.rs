@@ -30,11 +30,11 @@ pub struct Config {
     /// Each node tosses a coin when it starts, and only nodes with heads propose. This is the weakest possible
     /// election: there may be no leader or several.
     pub leaders_by_coin: bool,
-    /// The nodes toss in order until the first head, and only that node proposes, as in the sample code of some
-    /// overviews. Node k leads with probability 2^-k, and none of n nodes with 2^-n.
+    /// The nodes toss in order until the first head, and only that node proposes. Node k leads with probability 2^-k,
+    /// and none of n nodes with 2^-n.
     pub leader_by_first_head: bool,
-    /// With `leader_by_first_head`: if all coins show tails, a request starts another round of tosses, as in that
-    /// sample code. A leader that crashes is not replaced.
+    /// With `leader_by_first_head`: if all coins show tails, a request starts another round of tosses. A leader that
+    /// crashes is not replaced.
     pub toss_again: bool,
     /// The planted bugs that are switched on.
     pub bugs: Bugs<Bug>,

@@ -46,6 +46,7 @@ impl Raft {
             self.apply_next(cx);
         }
 
+        // Tests ask for snapshots at odd moments. A protocol that embeds this one takes its own (`is_hosted`).
         if self.last_applied > cx.stable().snapshot_index() && cx.sometimes(cx.config().sometimes.snapshot_now) {
             self.compact_if_due(1, cx);
         } else if let Some(every) = cx.config().snapshot_every.filter(|_| !self.is_hosted) {
@@ -68,7 +69,7 @@ impl Raft {
         let answer = self.state_machine.apply(&entry.command);
         cx.fact(LogFact::Applied { index: self.last_applied, state: self.state_machine.hash() });
 
-        // Only the leader has clients. The entry may be of an earlier leader, and answers their request all the same.
+        // Only the leader answers. If a client has repeated its request, an earlier leader may have made the entry.
         let Role::Leader { asked, .. } = &mut self.role else { return };
         match answer {
             Answer::Reply(request, reply) if asked.remove(&request) => cx.reply(request, Outcome::Done(reply)),

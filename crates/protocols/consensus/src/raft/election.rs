@@ -63,11 +63,11 @@ impl Raft {
 
         // Any two majorities share a voter. With one vote per term, they cannot elect two leaders. The same candidate
         // may ask again, because the network can repeat its request.
-        let has_vote = term == current_term && self.voted_for.is_none_or(|candidate| candidate == from);
+        let can_vote = term == current_term && self.voted_for.is_none_or(|candidate| candidate == from);
 
         // A committed entry is on a majority, so each winner needs the vote of a node that has it. That node refuses
         // candidates that may lack it (5.4.1).
-        let granted = has_vote && Self::is_up_to_date(log, cx);
+        let granted = can_vote && Self::is_up_to_date(log, cx);
 
         if granted && self.voted_for.is_none() {
             self.vote_for(from, cx);
@@ -139,7 +139,7 @@ impl Raft {
         cx.cancel_timer(Timer::Election);
         self.set_leader_timers(cx);
 
-        // Entries of earlier terms commit only together with one of this term (5.4.2), and no client may bring one (8).
+        // Entries of earlier terms commit only together with one of this term (5.4.2), and clients may be idle (8).
         self.append_as_leader(Command::Noop, cx);
 
         // The heartbeats end the other candidacies, and prevent new ones.

@@ -20,8 +20,8 @@
 //! - If the leader's log no longer contains the entries that a follower needs, the leader sends
 //!   [`InstallSnapshot`](Message::InstallSnapshot) (7).
 //!
-//! An `AppendEntries` without entries is a heartbeat. The leader sends one to every follower each `heartbeat`, which
-//! must be well below the election timeout. A follower that receives nothing for an election timeout becomes a
+//! Every `heartbeat`, the leader sends `AppendEntries` to all followers, even without new entries. That must be well
+//! below the election timeout: a follower that neither hears from a leader nor grants a vote for so long becomes a
 //! candidate. Each timeout is drawn at random, because otherwise split votes would repeat (5.2).
 //!
 //! **What is durable** ([`Disk`]): the current term, the vote in that term, the log, and the snapshot that replaces the

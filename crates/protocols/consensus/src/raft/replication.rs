@@ -45,7 +45,7 @@ impl Raft {
 
     /// "Leaders send periodic heartbeats (AppendEntries RPCs that carry no log entries) to all followers in order to
     /// maintain their authority." (5.2) Here a heartbeat also carries the entries from `nextIndex` on, which repeats
-    /// lost messages. With pipelining, the follower rejects it instead, and the leader goes back.
+    /// lost messages. With pipelining, `nextIndex` is past them, so the follower reports the gap first.
     pub(super) fn send_heartbeats(&mut self, cx: &mut Context<Self>) {
         // Messages that are still unanswered may be lost, and must not hold their follower back for ever.
         if let Role::Leader { progress, .. } = &mut self.role {
@@ -53,11 +53,12 @@ impl Raft {
         }
         self.replicate_to_all(cx);
 
-        // A follower must hear from its leader even if its pipeline is stuck. etcd has such a message too.
+        // A follower must hear from its leader even if its pipeline is stuck.
         if Self::pipelines(cx) {
             self.send_bare_heartbeats(cx);
         }
 
+        // The messages that confirm the leadership for reads may be lost too.
         self.repeat_round(cx);
         cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
     }
@@ -90,6 +91,7 @@ impl Raft {
             return self.send_snapshot(peer, cx);
         }
 
+        // Tests sometimes send one entry instead of a batch, which leaves more logs half way.
         let is_single = cx.stable().last_index() > follower.next && cx.sometimes(cx.config().sometimes.single_entry);
         let entries = cx.stable().entries_after(prev_index, if is_single { 1 } else { cx.config().batch }).to_vec();
         let prev_term = cx.stable().term_at(prev_index).expect("nextIndex lies within the leader's log");
@@ -236,7 +238,7 @@ impl Raft {
         let (last_index, commit_index) = (cx.stable().last_index(), self.commit_index);
         let Some(follower) = self.receive_response(from, term, cx) else { return };
 
-        // Whatever a follower claims, nextIndex must stay within the leader's log.
+        // A correct follower acknowledges only what it was sent. A faulty one should fail a check, not an assertion.
         let index = index.min(last_index);
 
         // Answers can be repeated or overtaken, so matchIndex only grows.

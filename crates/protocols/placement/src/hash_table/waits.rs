@@ -2,6 +2,7 @@
 
 use crate::hash_table::{Disk, HashTable, Phase};
 use splitbrain_core::node::NodeId;
+use splitbrain_parts::quorum::Tally;
 
 fn named(nodes: impl Iterator<Item = NodeId>) -> String {
     let names: Vec<String> = nodes.map(|node| node.to_string()).collect();
@@ -12,7 +13,7 @@ impl HashTable {
     /// Returns a text such as `uses v4; coordinates c1#7, has copies from n2`.
     pub(super) fn waits(&self, _: NodeId, nodes: u32, _: &Disk) -> String {
         let mut waits = vec![format!("uses {}", self.view.ring)];
-        let heard = |tally: &splitbrain_parts::quorum::Tally| named(NodeId::all(nodes).filter(|node| tally.has(*node)));
+        let heard = |tally: &Tally| named(NodeId::all(nodes).filter(|node| tally.has(*node)));
         if let Some((partition, from)) = self.pulled.first_key_value() {
             waits.push(format!(
                 "fetches {partition} and {} other partitions, has it from {}",
