@@ -202,6 +202,7 @@ fn bugs(entries: &[Entry]) -> Vec<String> {
         let source = |bug: &PlantedBug| format!("caught by {}; {}", bug.caught_by, bug.source);
         lines.extend(with_sources(entry.bugs.iter().map(|bug| (bug.name, bug.about, source(bug)))));
     }
+    lines.extend((lines.len() == 1).then(|| "none".to_owned()));
     lines
 }
 

@@ -30,7 +30,7 @@ pub(super) fn clean(file: &SourceFile, source: &Source) -> String {
     for (inner, exported) in PATHS {
         text = text.replace(inner, exported);
     }
-    with_sorted_imports(&text)
+    with_sorted_imports(&with_sorted_imports(&text, ""), "    ")
 }
 
 /// Returns whether a line declares or imports a module that the copy lacks, such as `mistakes`.
@@ -85,15 +85,16 @@ fn push_tidily(kept: &mut Vec<String>, line: &str) {
     kept.push(line);
 }
 
-/// Sorts the first block of imports, whose paths have changed.
-fn with_sorted_imports(text: &str) -> String {
-    let Some((head, rest)) = text.split_once("\n\nuse ") else { return text.to_owned() };
+/// Sorts the first block of imports with this indentation, whose paths have changed.
+fn with_sorted_imports(text: &str, indentation: &str) -> String {
+    let (start, next) = (format!("\n{indentation}use "), format!(";\n{indentation}use "));
+    let Some((head, rest)) = text.split_once(&start) else { return text.to_owned() };
     let Some((block, tail)) = rest.split_once(";\n\n") else { return text.to_owned() };
 
-    // As for rustfmt, modules come before the items next to them.
-    let mut imports: Vec<&str> = block.split(";\nuse ").collect();
-    imports.sort_by_key(|import| import.replace(|c: char| c.is_ascii_uppercase(), "{"));
-    format!("{head}\n\nuse {};\n\n{tail}", imports.join(";\nuse "))
+    // As for rustfmt, `super` comes first, and modules come before the items next to them.
+    let mut imports: Vec<&str> = block.split(&next).collect();
+    imports.sort_by_key(|path| (!path.starts_with("super"), path.replace(|c: char| c.is_ascii_uppercase(), "{")));
+    format!("{head}{start}{};\n\n{tail}", imports.join(&next))
 }
 
 #[cfg(test)]

@@ -14,10 +14,11 @@ const TAKEN: [&str; 7] = ["schemars", "serde", "serde_json", "build", "deps", "e
 const NO_BUGS: &str = "\
 //! Planted bugs: mistakes that `--bug NAME` switches on. This copy has none.
 //!
-//! To plant one, list it here, and ask `cx.config().bugs.makes(Bug::VoteLost)` where the code should go wrong.
+//! To plant one, list it here. Where the code should go wrong, import `Bug` from this folder's `mod.rs`, and ask
+//! `cx.config().bugs.makes(Bug::Mine)`. `caught_by` names the check that should fail; `list invariants` has them all.
 
 splitbrain::planted_bugs! {
-    // VoteLost = \"vote-lost\" { about: \"a node forgets its vote\", caught_by: \"stalls\", source: \"my own\", }
+    // Mine = \"mine\" { about: \"a node replies too early\", caught_by: \"durable-before-send\", source: \"my own\", }
 }
 ";
 

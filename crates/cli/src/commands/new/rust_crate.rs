@@ -79,7 +79,9 @@ fn name_of(path: &Path) -> Result<&str, Failure> {
         return Err(Failure::Bad(format!("--crate: `{}` is not the name of a crate: {expected}", path.display())));
     }
     if TAKEN.contains(&name.replace('-', "_").as_str()) {
-        return Err(Failure::Bad(format!("--crate: the new crate depends on `{name}`: choose another name")));
+        return Err(Failure::Bad(format!(
+            "--crate: the new crate needs a library called `{name}`: choose another name"
+        )));
     }
     Ok(name)
 }
