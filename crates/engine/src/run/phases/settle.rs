@@ -4,7 +4,7 @@
 //! of partial synchrony (Dwork, Lynch & Stockmeyer 1988). All other nodes keep their faults and are disconnected. They
 //! have failed for good, as the theory allows for a minority. (A partly working node that can still send messages could
 //! prevent plain Raft from ever electing a leader, as in the Cloudflare outage of 2 November 2020.) Nodes without
-//! faults always survive. A scenario can keep such a node connected: see [`lasting`](crate::run::faults::lasting).
+//! faults always survive. A scenario can keep such a node connected: see `faults/lasting.rs`.
 //!
 //! If the scenario sets `run.liveness`, the clients continue to work for this long, and the time limits of
 //! [`liveness`](crate::observe::liveness) apply to the survivors. This reveals any damage that makes the
