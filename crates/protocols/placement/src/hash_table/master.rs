@@ -51,8 +51,9 @@ impl RingView {
 
     /// Whether all nodes that gain a partition have reported that they are complete.
     fn all_gained(&self, complete: &Tally) -> bool {
-        let moving = self.table.iter().filter(|(_, placement)| placement.moves());
-        moving
+        self.table
+            .iter()
+            .filter(|(_, placement)| placement.moves())
             .flat_map(|(_, placement)| placement.next.iter().map(move |node| (node, placement)))
             .all(|(node, placement)| !placement.gains(*node) || complete.has(*node))
     }
