@@ -201,7 +201,7 @@ mod tests {
     use super::*;
     use crate::store::linearizable::linearizable;
     use splitbrain_consistency::weak::{
-        self, Action, Bound, Budget, Ending, Model, Moment, Record, Registers, Verdict,
+        self, Action, Bound, Budget, Ending, Model, Record, Registers, Timestamp, Verdict,
     };
     use splitbrain_core::node::{ClientId, Nanos, Purpose, RequestId, Stream};
 
@@ -335,7 +335,7 @@ mod tests {
 
     fn as_registers(events: &[StoreEvent]) -> Registers {
         let ends = endings(events);
-        let moment = |place: usize| Moment { place: place as u64, time: None };
+        let moment = |place: usize| Timestamp { place: place as u64, time: None };
         let record = |(call, event): (usize, &StoreEvent)| {
             let end = ends.get(&call);
             let text = |element: Element| Some(element.to_string());
