@@ -116,7 +116,7 @@ fn a_refused_crash_does_not_make_its_recovery_an_error() {
 #[test]
 fn the_lines_of_the_readme_work() {
     let readme = include_str!("../../../README.md");
-    let list = readme.split("Other faults read alike:").nth(1).unwrap().split("Other protocols").next().unwrap();
+    let list = readme.split("More faults:").nth(1).unwrap().split("Other protocols").next().unwrap();
     let faults = Vec::from_iter(list.split('`').skip(1).step_by(2));
     assert_eq!(faults.len(), 10);
 
