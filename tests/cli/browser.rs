@@ -366,3 +366,16 @@ fn the_page_explains_a_failure_as_trace_does() {
         assert_eq!(found["verdict"].as_str().unwrap().matches("as expected").count(), 1, "{found:#}");
     }
 }
+
+/// A shrunk schedule has requests that no client begins.
+#[test]
+#[ignore = "needs Chromium"]
+fn the_page_of_a_shrunk_stale_read_has_its_operations() {
+    let shrunk = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stale-read.json");
+    splitbrain(&["shrink", "raft/bugs/reads-locally", "--out", shrunk.to_str().unwrap()]);
+    assert!(!std::fs::read_to_string(&shrunk).unwrap().contains("begin c"));
+
+    let script = "return [...app.run.operations.values()].map((each) => each.outcome);";
+    let outcomes = evaluate(&page(shrunk.to_str().unwrap(), "stale-read.html"), script);
+    assert_eq!(outcomes, serde_json::json!(["answer", "answer"]));
+}

@@ -106,14 +106,20 @@ class Run {
         this.operations.set(row.name, new Operation(row));
         break;
       case "request": {
+        // In a schedule, an operation can begin with its arrival at a node.
+        if (!this.operations.has(row.name)) this.operations.set(row.name, new Operation(row));
         const operation = this.operations.get(row.name);
-        step.cause = operation?.begun ?? -1;
-        operation?.attempts.push(row.at);
+        step.cause = operation.begun < row.at ? operation.begun : -1;
+        operation.attempts.push(row.at);
         break;
       }
       case "reply": {
         const operation = this.operations.get(row.name);
         if (operation && (row.detail[0] || operation.replied === undefined)) operation.replied = row.at;
+        // Such an operation also ends with its reply.
+        if (operation?.first.kind === "request" && row.detail[0] && operation.ended < 0) {
+          Object.assign(operation, { ended: row.at, last: row });
+        }
         break;
       }
       case "answer":

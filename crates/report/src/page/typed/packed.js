@@ -46,8 +46,8 @@ class Operation {
     this.client = Number(first.form.label.slice(1));
   }
 
-  get text() { return this.first.text.replace(/^c\d+ begins /, ""); }
-  get outcome() { return this.last?.kind; }
+  get text() { return this.first.text.replace(/^c\d+ begins |(?<=^c\S+) asks(?=:)/, ""); }
+  get outcome() { return this.last?.kind === "reply" ? "answer" : this.last?.kind; }
   get result() { return this.last?.text; }
 }
 
