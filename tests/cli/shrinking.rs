@@ -174,3 +174,18 @@ fn a_shrunk_failure_needs_its_bug() {
         assert!(!fixed.value("verdict").starts_with("violated"), "{bug}: {}", fixed.out);
     }
 }
+
+/// Leases depend on the times, although no node has read its clock before the impossible line.
+#[test]
+fn a_lenient_schedule_keeps_its_times() {
+    let text = r#"{ "protocol": "raft", "nodes": 3, "lenient": true,
+        "config": { "reads": "lease", "check_quorum": true },
+        "schedule": ["deliver n1->n2 Vote#9", "@2s fire n1 election"] }"#;
+    let ran = splitbrain(&["trace", &file("lenient-times", text)]);
+    assert!(
+        ran.out.lines().any(|line| line.starts_with("2.000") && line.contains("election")),
+        "{}{}",
+        ran.out,
+        ran.err
+    );
+}

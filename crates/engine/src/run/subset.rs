@@ -91,7 +91,9 @@ impl AnySteps {
         play_with(&steps.script, false, blueprint, &mut |run| {
             run.transport.origins = Some(Origins::default());
             let played = run.play_all(&steps.script);
-            reads_clock = run.transport.clock_was_read;
+            // After an impossible line, a node may still read its clock.
+            let has_times = steps.script.lines.iter().any(|line| line.at.is_some());
+            reads_clock = run.transport.clock_was_read || (played.is_err() && has_times);
             origins = run.transport.origins.take().unwrap_or_default();
             played
         });
