@@ -88,7 +88,8 @@ impl Prepared {
         let sets = |key| {
             overrides.iter().filter_map(|change| change.split_once('=')).any(|(path, _)| full_path(path.trim()) == key)
         };
-        let is_meant = sets("workload.clients") || self.scenario.has_key("workload.rate");
+        let is_meant = sets("workload.clients")
+            || (self.scenario.has_key("workload.rate") && self.scenario.states("workload.clients"));
 
         let are_local = self.config.harness(file.nodes).has_local_clients;
         let are_told_apart = are_local || file.workload.tells_clients_apart(&file.faults);
