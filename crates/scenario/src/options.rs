@@ -17,6 +17,8 @@ pub struct RunOptions {
     pub record: bool,
     /// May take the first events of that trace, which the recording then lacks.
     pub line_sink: Option<LineSink>,
+    /// Adds the words of the paper to the messages and the facts of that trace. A schedule always has them.
+    pub words: bool,
     /// Lets the nodes log every detail, such as each system call of a program.
     pub details: bool,
     /// Fills [`Observations::story`]. This is cheaper than a recording.

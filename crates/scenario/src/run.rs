@@ -64,7 +64,8 @@ impl Prepared {
             monitor.packets.replace(options.packets.then(Vec::new));
             options.inspection.iter().for_each(|inspection| drop(inspection.findings.take()));
 
-            let surroundings = Surroundings { monitor: monitor.clone(), ..Surroundings::default() };
+            let surroundings =
+                Surroundings { monitor: monitor.clone(), wants_words: options.words, ..Surroundings::default() };
             surroundings.failpoints.borrow_mut().observed = options.places.then(Observed::default);
 
             let outcome = match &self.schedule {

@@ -93,7 +93,7 @@ fn of_the_store() -> Vec<ObjectCase> {
         Case::new("session-tokens", &["from i1 to i1"], committed([step(3, [acknowledges(1, "time=2")])])),
         Case::new("reads-match-state", &["[5] after i1"], committed(reads("request n2 c2#1 get k1", &[], "time=1"))),
         Case::new("dependencies-first", &["up to i1"], committed(reads("request n2 c2#1 get k1 time=1", &[], ""))),
-        Case::new("replies-match-model", &["c2#1", "never gives"], committed(stale)),
+        Case::new("replies-match-model", &["c2#1", "with [] instead of [5]"], committed(stale)),
     ]
 }
 

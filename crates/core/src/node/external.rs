@@ -50,6 +50,8 @@ pub struct Surroundings {
     pub replaced: Vec<bool>,
     /// Whether a former revision goes without the mistakes that were found since. See `Context::repeats_mistakes`.
     pub corrects_mistakes: bool,
+    /// Whether a recording also gets the messages and the facts in words.
+    pub wants_words: bool,
     /// A value that all machines of a run share, so that they can be set up together.
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
     /// Those of all machines.

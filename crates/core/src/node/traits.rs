@@ -223,6 +223,13 @@ pub trait Node: Sized + 'static {
         None
     }
 
+    /// Says what the sender of a message does, in the words of the paper: `asks for votes in term 2`. Explanations show
+    /// this instead of the debug text.
+    #[doc(hidden)]
+    fn message_in_words(_: &Self::Message) -> Option<String> {
+        None
+    }
+
     /// Returns the votes that the node is collecting, in a cluster of so many nodes. Only pictures use this.
     #[doc(hidden)]
     fn votes_so_far(&self, _: &Self::Config, _: u32) -> Option<crate::spec::picture::Votes> {

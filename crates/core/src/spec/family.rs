@@ -220,6 +220,12 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
 
     /// Returns the index of the fact's kind in [`FamilySpec::FACTS`].
     fn fact_kind(fact: &Self::Fact) -> usize;
+    /// Says what a node does when it emits a fact: `votes for n2`. Explanations show this instead of the debug text.
+    /// The text is empty for a fact that is routine.
+    #[doc(hidden)]
+    fn fact_in_words(_node: NodeId, _fact: &Self::Fact) -> Option<String> {
+        None
+    }
     /// Returns whether a message can rely on this fact; see [`Requires`](crate::node::Requires). The engine remembers
     /// these facts.
     fn can_be_required(fact: &Self::Fact) -> bool;

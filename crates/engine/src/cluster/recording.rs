@@ -37,6 +37,16 @@ impl Cluster {
         });
     }
 
+    /// Describes the latest event in words, if the recording wants them.
+    #[cold]
+    pub fn record_words(&mut self, words: &dyn Fn() -> Option<String>) {
+        let Some(recording) = self.recording.as_mut().filter(|recording| recording.wants_words) else { return };
+
+        let before = std::mem::replace(&mut self.running, Running::Node);
+        words().into_iter().for_each(|words| recording.add_words(words));
+        self.running = before;
+    }
+
     #[cold]
     pub fn record_timer(&mut self, id: NodeId, timer: &dyn Debug) {
         self.record(id, |recording| TraceEvent::Fired { timer: recording.text_of(timer) });

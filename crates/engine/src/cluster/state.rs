@@ -96,6 +96,7 @@ impl Cluster {
         let mut recording = record.then(Recording::default);
         if let Some(recording) = &mut recording {
             recording.salt = surroundings.salt;
+            recording.wants_words = surroundings.wants_words;
         }
         Cluster {
             immediate,

@@ -1,7 +1,7 @@
 //! Notes the faults and the leaders of a run for its [`Story`].
 
-use crate::observe::story::Story;
-use splitbrain_core::node::{Nanos, NodeId};
+use crate::observe::story::{Disruption, Story};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
 
@@ -13,6 +13,8 @@ pub(crate) struct Chronicle {
     cuts: Periods<Cut>,
     others: Periods<Injected>,
     terms: Periods<Term>,
+    /// The first node in each term.
+    first_in_term: SortedMap<u64, NodeId>,
     /// The story up to the end of the faults, or up to the end of the recovery once that is over.
     pub kept: Option<Story>,
 }
@@ -148,6 +150,8 @@ impl Chronicle {
 
     pub fn leadership(&mut self, now: Moment, node: NodeId, group: Option<u32>, change: Leadership) {
         self.terms.end(now, |term| term.leader == node && term.group == group);
+        let (Leadership::Begins(term) | Leadership::Ends(term)) = change;
+        self.first_in_term.entry(term).or_insert(node);
         let Leadership::Begins(number) = change else { return };
 
         for index in &self.terms.open {
@@ -170,7 +174,22 @@ impl Chronicle {
         let leaders = self.terms.all.iter().map(|term| tell_term(term, has_groups)).collect();
 
         let faults_end = self.crashes.last_end(now).max(self.cuts.last_end(now)).max(self.others.last_end(now));
-        Story { faults, leaders, faults_end, end: now, ..Story::default() }
+        let disruption = self.disruption().filter(|_| !has_groups);
+        Story { faults, leaders, faults_end, end: now, disruption, ..Story::default() }
+    }
+
+    fn disruption(&self) -> Option<Disruption> {
+        const TERMS_MIN: u64 = 10;
+        let first = self.terms.all.first()?.what.number;
+        let winners: SortedMap<u64, NodeId> =
+            self.terms.all.iter().map(|it| (it.what.number, it.what.leader)).collect();
+
+        let mut in_vain: SortedMap<NodeId, u64> = SortedMap::new();
+        for (term, node) in self.first_in_term.iter().filter(|(term, _)| **term > first) {
+            *in_vain.entry(*node).or_default() += u64::from(winners.get(term) != Some(node));
+        }
+        let (node, terms) = in_vain.into_iter().max_by_key(|(_, terms)| *terms)?;
+        (terms >= TERMS_MIN).then_some(Disruption { node, terms })
     }
 }
 

@@ -1,7 +1,7 @@
 //! The story of a run: its faults, its leaders and what its family adds, in a few lines.
 
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_core::spec::story::{Sentence, by_number};
 
@@ -20,6 +20,17 @@ pub struct Story {
     /// The narrator's samples, in the order of the family's measures.
     pub(crate) samples: Vec<Sample>,
     pub(crate) ends_in_violation: bool,
+    pub(crate) disruption: Option<Disruption>,
+}
+
+/// A node that keeps raising the term.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Disruption {
+    /// The node.
+    pub node: NodeId,
+    /// The number of terms after the first election that it has entered first, and has not won.
+    pub terms: u64,
 }
 
 /// The events of one kind that a story has not told yet, with the most important one last.
@@ -39,9 +50,8 @@ impl Story {
     /// Returns at most `lines_max` lines: events in their order, and then summaries.
     #[doc(hidden)]
     pub fn lines_within(&self, lines_max: usize) -> Vec<Sentence> {
-        let summaries = self.of_family.iter().filter(|sentence| sentence.at.is_none()).take(SUMMARIES_MAX);
         let calm = self.faults.is_empty().then(|| Sentence::summary("no fault is injected"));
-        let summaries: Vec<Sentence> = calm.into_iter().chain(summaries.cloned()).collect();
+        let summaries: Vec<Sentence> = calm.into_iter().chain(self.summaries().cloned()).collect();
 
         let mut topics = [
             self.topic(&self.faults, "fault", "faults"),
@@ -66,6 +76,24 @@ impl Story {
         lines.extend(Self::left_out(&topics));
         lines.extend(summaries);
         lines
+    }
+
+    /// Iterates over the summaries of the family, with which the lines end.
+    #[doc(hidden)]
+    pub fn summaries(&self) -> impl Iterator<Item = &Sentence> {
+        self.of_family.iter().filter(|sentence| sentence.at.is_none()).take(SUMMARIES_MAX)
+    }
+
+    /// Returns the end of the period that the summaries are about, unless no time has passed.
+    #[doc(hidden)]
+    pub fn period(&self) -> Option<Nanos> {
+        Some(self.end).filter(|end| *end > Nanos::ZERO)
+    }
+
+    /// Returns the node that has raised the term in vain most often, if it has done so often.
+    #[doc(hidden)]
+    pub fn disruption(&self) -> Option<Disruption> {
+        self.disruption
     }
 
     /// Returns the narrator's sample of the measure at this index of the family's measures.

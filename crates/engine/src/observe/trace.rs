@@ -76,6 +76,10 @@ pub struct Recording {
     pub picture: Picture,
     /// How often each planted bug of each configuration has acted so far.
     pub(crate) bug_counts: Vec<u64>,
+    /// Whether `words` gets filled. It always does for a schedule.
+    pub(crate) wants_words: bool,
+    /// The messages and the facts in the words of their paper, each after the index of its event.
+    words: Vec<(usize, String)>,
     /// The salt of the run.
     pub(crate) salt: u64,
     /// The health of the nodes as in the picture.
@@ -99,6 +103,17 @@ impl Recording {
             self.latest.remove(&node);
         }
         self.lines.push(Line { time, step, node, what });
+    }
+
+    /// Describes the latest event in words.
+    pub(crate) fn add_words(&mut self, words: String) {
+        self.words.push((self.line_count() - 1, words));
+    }
+
+    /// Returns the words for the event with this index, if its protocol or its family has some.
+    pub fn words_of(&self, line: usize) -> Option<&str> {
+        let found = self.words.binary_search_by_key(&line, |(index, _)| *index).ok()?;
+        Some(&self.words[found].1)
     }
 
     /// Returns the number of all events so far.

@@ -79,7 +79,7 @@ pub(in crate::run) fn play_with(
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
 ) -> AnyOutcome {
     let salt = script.salt();
-    surroundings.salt = salt;
+    (surroundings.salt, surroundings.wants_words) = (salt, true);
     let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false, salt, counts_losses: false };
     let mut nodes = match catch_panic(|| build(layout)) {
         Ok(nodes) => nodes,

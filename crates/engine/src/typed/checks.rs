@@ -102,6 +102,7 @@ impl<F: FamilySpec> Checks<F> {
     pub fn fact(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
         if cluster.is_recording() && !F::is_snapshot(fact) {
             cluster.record_fact(id, fact, F::leads(fact));
+            cluster.record_words(&|| F::fact_in_words(id, fact));
         }
         cluster.judge.count_fact(id, kind::<F>(fact), fact);
         if F::can_be_required(fact) {

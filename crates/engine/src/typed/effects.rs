@@ -194,6 +194,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let sending = transport.send(cluster.now, id, to, self.messages.next_id(), message);
         if cluster.is_recording() {
             cluster.record_send(id, to, message, N::answer_in(message), sending);
+            cluster.record_words(&|| N::message_in_words(message));
         }
 
         if sending.copies > 0 {

@@ -21,7 +21,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let Envelope { from, to: id, message, .. } = *envelope;
         cluster.begin_delivery(envelope);
         if cluster.is_recording() {
-            cluster.record_delivery(envelope, self.messages.get(message));
+            self.record_delivery(envelope, cluster);
         }
         if self.twins.is_some() {
             self.note_input(id, Input::Message(from, self.messages.copy(message)), cluster);
@@ -33,6 +33,13 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
 
         self.carry_out_quickly(id, cluster, transport);
         self.sync_records(id, cluster, transport);
+    }
+
+    #[cold]
+    fn record_delivery(&self, envelope: &Envelope, cluster: &mut Cluster) {
+        let message = self.messages.get(envelope.message);
+        cluster.record_delivery(envelope, message);
+        cluster.record_words(&|| N::message_in_words(message));
     }
 
     #[inline(always)]

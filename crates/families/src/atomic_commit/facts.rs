@@ -267,6 +267,10 @@ impl FamilySpec for AtomicCommit {
         Some(Box::<super::picture::Sites>::default())
     }
 
+    fn fact_in_words(_: NodeId, fact: &CommitFact) -> Option<String> {
+        super::in_words::fact_in_words(fact)
+    }
+
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
         Box::new(super::story::Outcomes::default())
     }

@@ -28,6 +28,7 @@ mod audits;
 mod deprecated;
 mod facts;
 mod group_logs;
+mod in_words;
 mod invariants;
 mod load;
 #[doc(hidden)]

@@ -200,6 +200,10 @@ impl FamilySpec for Consensus {
         Some(Box::<super::picture::Ballots>::default())
     }
 
+    fn fact_in_words(_: NodeId, fact: &ConsensusFact) -> Option<String> {
+        Some(super::in_words::fact_in_words(fact))
+    }
+
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
         Box::new(super::story::Contests::default())
     }

@@ -17,6 +17,7 @@ mod configured;
 mod decree;
 mod deprecated;
 mod facts;
+mod in_words;
 mod load;
 mod losses;
 mod oracle;

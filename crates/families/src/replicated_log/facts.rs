@@ -328,6 +328,10 @@ impl FamilySpec for ReplicatedLog {
         Some(Box::new(super::picture::Logs { nodes: setting.nodes }))
     }
 
+    fn fact_in_words(node: NodeId, fact: &LogFact) -> Option<String> {
+        super::in_words::fact_in_words(node, fact)
+    }
+
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
         super::story::narrator()
     }

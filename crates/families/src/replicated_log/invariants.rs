@@ -61,10 +61,10 @@ pub(super) const INVARIANTS: &[Invariant] = &[
     ),
     invariant(
         "leader-completeness",
-        "an entry committed in a term is in the logs of the leaders of all later terms; with independent slots, no \
-         other entry is accepted there in a later term; a view loses only silent servers, and the configured \
-         successor replaces a silent primary",
-        "Ongaro & Ousterhout 2014, figure 3 and section 5.4.3; checked against the term in which it was committed",
+        "no leader of a later term lacks or replaces an entry that is committed",
+        "Ongaro & Ousterhout 2014, figure 3 and section 5.4.3; checked against the term in which it was committed. \
+         With a view service, a view loses only silent servers, and the configured successor replaces a silent \
+         primary",
     ),
     invariant(
         "state-machine-safety",

@@ -27,6 +27,7 @@ mod entry;
 mod facts;
 mod failover;
 mod in_sync;
+mod in_words;
 mod invariants;
 mod logs;
 mod losses;

@@ -87,10 +87,15 @@ impl Reads {
                 self.known = self.known.max(since);
                 Ok(())
             }
-            None => Err(format!(
-                "{node} answered {request}, a read of {key}, with {value:?}, but the committed log never gives that \
-                 value from {known} (which clients had seen) to {executed}"
-            )),
+            None => {
+                let empty = current.is_none().then(|| "[]".to_owned());
+                let right = empty.into_iter().chain(candidates.iter().map(|(_, value)| format!("{value:?}")));
+                Err(format!(
+                    "{node} answered {request}, a read of {key}, with {value:?} instead of {}: clients had seen the \
+                     log up to {known} before that read",
+                    right.take(3).collect::<Vec<_>>().join(" or ")
+                ))
+            }
         }
     }
 }

@@ -196,16 +196,22 @@ pub(super) fn end_of(history: &[StoreEvent], invoked: usize) -> Option<usize> {
     (invoked + 1..history.len()).find(|place| history[*place].process == process)
 }
 
-/// Describes an operation, as in `c1#4 get k2: [5] (1.25s to 1.26s)`.
+/// Describes an operation, as in `c1#4 get k2: [5] (1.25s to 1.26s)`. If no time passes in the history, as after
+/// shrinking, the numbers of its calls and returns show their order instead: `(event 3 to event 4)`.
 pub(super) fn words(history: &[StoreEvent], invoked: usize) -> String {
+    let has_times = history.first().map(|first| first.time) != history.last().map(|last| last.time);
+    let when = |index: usize| match has_times {
+        true => history[index].time.rounded().to_string(),
+        false => format!("event {}", index + 1),
+    };
+
     let event = &history[invoked];
-    let end = end_of(history, invoked).map(|place| &history[place]);
-    let (result, until) = match end {
-        Some(Event { stage: Stage::Ok(Reply::Written), time, .. }) => (String::new(), time.rounded().to_string()),
-        Some(Event { stage: Stage::Ok(reply), time, .. }) => (format!(": {reply}"), time.rounded().to_string()),
+    let (result, until) = match end_of(history, invoked).map(|end| (&history[end].stage, end)) {
+        Some((Stage::Ok(Reply::Written), end)) => (String::new(), when(end)),
+        Some((Stage::Ok(reply), end)) => (format!(": {reply}"), when(end)),
         Some(_) | None => (String::new(), "nobody knows when".to_owned()),
     };
-    format!("{} {}{result} ({} to {until})", event.request, event.op, event.time.rounded())
+    format!("{} {}{result} ({} to {until})", event.request, event.op, when(invoked))
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ pub const SOURCES: &[Source] = &[Source {
     scenarios: &["happy-path", "coordinator-crash", "bank"],
     files: source_files! {
         "two_phase_commit/": "client" "decision" "message" "mod" "node" "protocol" "state" "termination" "voting"
-            "waits";
+            "waits" "words";
         "parts/": "harness" "locks" "mod" "participant" "resource" "transaction_requests";
     },
 }];

@@ -44,8 +44,8 @@
 //! a site locks the keys of its prepared transactions again.
 //!
 //! **Files, by phase.** `voting`, `decision`, `termination` and `client`. `state` contains the configuration and the
-//! disk, and `message` the messages. `node` dispatches events and handles restarts. `protocol`, `waits` and `bugs`
-//! describe the protocol to splitbrain, and a reader can skip them.
+//! disk, and `message` the messages. `node` dispatches events and handles restarts. `protocol`, `waits`, `words` and
+//! `bugs` describe the protocol to splitbrain, and a reader can skip them.
 //!
 //! **What is left out.** Sites keep all outcomes, so their logs grow. Read-only sites do not release their locks early.
 //! That would require taking all locks before phase 1 (Mohan et al. 1986), but here sites take them during phase 1. A
@@ -62,6 +62,7 @@ mod state;
 mod termination;
 mod voting;
 mod waits;
+mod words;
 
 pub use bugs::Bug;
 pub use message::Message;

@@ -76,6 +76,10 @@ impl Node for TwoPhaseCommit {
         self.open_votes()
     }
 
+    fn message_in_words(message: &Message) -> Option<String> {
+        Some(super::words::message_in_words(message))
+    }
+
     fn waits_for(&self, id: NodeId, _: u32, disk: &Disk) -> Option<String> {
         Some(self.waits(id, disk))
     }

@@ -40,7 +40,7 @@
 //! **Files, by phase.** `election` (phase 1), `replication` (phase 2), `learning` (chosen slots, catching up and the
 //! state machine), `reconfiguration` (which nodes decide in which slot), `compaction`, `reads` and `client`. `message`,
 //! `state`, `config` and `configurations` contain the data types. `node` dispatches events. `protocol`, `features`,
-//! `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
+//! `waits`, `words` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
 //!
 //! **Options in [`Config`].** With `snapshot_every`, snapshots replace applied slots, and promises report which slots
 //! an acceptor no longer has. `reads` selects reads through the log, or from the leader's store with a quorum round or
@@ -69,6 +69,7 @@ mod reconfiguration;
 mod replication;
 mod state;
 mod waits;
+mod words;
 
 pub use bugs::Bug;
 pub use config::{Config, Reads};

@@ -109,6 +109,10 @@ impl Node for MultiPaxos {
         self.open_votes(nodes)
     }
 
+    fn message_in_words(message: &Message) -> Option<String> {
+        Some(super::words::message_in_words(message))
+    }
+
     fn waits_for(&self, id: NodeId, nodes: u32, disk: &Disk) -> Option<String> {
         Some(self.waits(id, nodes, disk))
     }

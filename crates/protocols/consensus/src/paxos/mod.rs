@@ -40,7 +40,7 @@
 //!
 //! **Files, by role.** `proposer`, `acceptor` and `learner`. `state` contains the configuration and the disk, `roles`
 //! the roles and quorums, and `message` the messages. `node` dispatches events. `protocol`, `features`,
-//! `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
+//! `waits`, `words` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
 //!
 //! **What is left out.** There is no distinguished learner: every acceptor sends its votes to every learner. Acceptors
 //! keep the promise and the vote of a decree forever.
@@ -56,6 +56,7 @@ mod protocol;
 mod roles;
 mod state;
 mod waits;
+mod words;
 
 pub use bugs::Bug;
 pub use message::Message;

@@ -76,6 +76,10 @@ impl Node for Paxos {
         self.open_votes(config.roles.acceptor_count(nodes))
     }
 
+    fn message_in_words(message: &Message) -> Option<String> {
+        Some(super::words::message_in_words(message))
+    }
+
     fn waits_for(&self, id: NodeId, nodes: u32, disk: &Disk) -> Option<String> {
         Some(self.waits(id, nodes, disk))
     }

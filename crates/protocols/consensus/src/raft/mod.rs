@@ -45,7 +45,8 @@
 //! | `transfer` | leadership transfer | thesis, 3.10 |
 //!
 //! `message`, `disk` and `state` are the tables of figure 2, and `config` contains the options. `node` dispatches
-//! events. `protocol`, `features`, `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip them.
+//! events. `protocol`, `features`, `waits`, `words` and `bugs` describe the protocol to splitbrain, and a reader can
+//! skip them.
 //!
 //! **Assertions** state what a node can know on its own. Safety concerns several nodes, so splitbrain checks it after
 //! every step, from the facts that the nodes emit and the replies that clients get.
@@ -100,6 +101,7 @@ mod replication;
 mod state;
 mod transfer;
 mod waits;
+mod words;
 
 pub use bugs::Bug;
 pub use config::{Config, Reads};

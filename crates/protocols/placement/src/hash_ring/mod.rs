@@ -42,8 +42,8 @@
 //!
 //! **Files.** `lookup` answers clients, `membership` starts and records changes, `gossip` spreads them, and `detector`
 //! finds crashed members. `state` contains the configuration and the disk, and `message` the messages. `node`
-//! dispatches events. `protocol`, `features`, `workload`, `waits` and `bugs` describe the protocol to splitbrain, and a
-//! reader can skip them.
+//! dispatches events. `protocol`, `features`, `workload`, `waits`, `words` and `bugs` describe the protocol to
+//! splitbrain, and a reader can skip them.
 //!
 //! **What is left out.** The data of the keys, which other protocols store and move. Clients with their own copy of the
 //! ring. Random tokens that are stored on disk (Dynamo's first strategy, 6.2): here, tokens are computed from the name
@@ -63,6 +63,7 @@ mod state;
 mod surveys;
 mod turns;
 mod waits;
+mod words;
 mod workload;
 
 pub use bugs::Bug;

@@ -66,6 +66,10 @@ impl Node for HashRing {
         Look { view: self.view.clone(), to_tell: self.turns.len() as usize }
     }
 
+    fn message_in_words(message: &Message) -> Option<String> {
+        Some(super::words::message_in_words(message))
+    }
+
     fn waits_for(&self, id: NodeId, _: u32, _: &Disk) -> Option<String> {
         Some(self.waits(id))
     }

@@ -72,8 +72,8 @@
 //!
 //! **Files.** `client` is the coordinator, `replica` the owner, `transfer` moves partitions, `gossip` spreads news, and
 //! `master` decides about the ring. `message`, `state` and `config` contain the data types. `node` dispatches events.
-//! `protocol`, `features`, `constraints`, `waits` and `bugs` describe the protocol to splitbrain, and a reader can skip
-//! them.
+//! `protocol`, `features`, `constraints`, `waits`, `words` and `bugs` describe the protocol to splitbrain, and a reader
+//! can skip them.
 //!
 //! **What is left out.** The master is a single node. While it is down, the ring stays the same, but reads and writes
 //! continue. A replicated log could replace it. Sloppy quorums and hinted handoff, which never refuse a write but give
@@ -95,6 +95,7 @@ mod replica;
 mod state;
 mod transfer;
 mod waits;
+mod words;
 
 pub use bugs::Bug;
 pub use config::{Administrator, Config};

@@ -92,6 +92,10 @@ impl Node for HashTable {
         self.to_view(disk)
     }
 
+    fn message_in_words(message: &Message) -> Option<String> {
+        Some(super::words::message_in_words(message))
+    }
+
     fn waits_for(&self, id: NodeId, nodes: u32, disk: &Disk) -> Option<String> {
         Some(self.waits(id, nodes, disk))
     }

@@ -94,6 +94,27 @@ impl ExpectedOwners {
         }
     }
 
+    /// Says where a key and the points around it lie on the ring, in per cent of its length. The text begins with a
+    /// semicolon, and is empty for a scheme without a ring.
+    pub fn positions(&self, members: &[NodeId], key: u32) -> String {
+        const FOLLOWING: usize = 4;
+        if self.rules.scheme != Scheme::Ring || members.is_empty() {
+            return String::new();
+        }
+        let (bits, position) = (self.rules.hash_bits, key_position(key) >> (64 - self.rules.hash_bits));
+        let share = |position: u64| {
+            let hundredths = (u128::from(position) * 10_000) >> bits;
+            format!("{}.{:02} %", hundredths / 100, hundredths % 100)
+        };
+
+        let points = members.iter().flat_map(|node| self.points[node.index()].iter().map(|point| (*point, *node)));
+        let mut points: Vec<(u64, NodeId)> = points.collect();
+        points.compact_sort_by_key(|(point, node)| (*point < position, *point, *node));
+        let next: Vec<String> =
+            points.iter().take(FOLLOWING).map(|(point, node)| format!("{node} at {}", share(*point))).collect();
+        format!("; the key is at {} of the ring, and the next points are {}", share(position), next.join(", "))
+    }
+
     /// Iterates over the members in the order of preference for a key.
     fn preferred(&mut self, members: &[NodeId], key: u32) -> impl Iterator<Item = NodeId> {
         self.order(key).iter().copied().filter(|node| members.binary_search(node).is_ok())

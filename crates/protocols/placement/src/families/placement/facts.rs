@@ -228,6 +228,10 @@ impl FamilySpec for Placement {
         super::picture::illustrator(setting)
     }
 
+    fn fact_in_words(_: NodeId, fact: &PlacementFact) -> Option<String> {
+        Some(super::in_words::fact_in_words(fact))
+    }
+
     fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {
         super::story::narrator(setting)
     }

@@ -23,6 +23,7 @@ mod configured;
 mod deprecated;
 mod expected;
 mod facts;
+mod in_words;
 mod load;
 mod measures;
 mod oracle;

@@ -176,7 +176,8 @@ impl PlacementOracle {
         }
         match (op, &answer.said) {
             (Op::Lookup(key), Said::Replicas(replicas)) => {
-                results.check(place::TOTAL, found(node, replicas, &members));
+                let total = found(node, replicas, &members).map_err(|why| why + &self.positions(&members, key.0));
+                results.check(place::TOTAL, total);
                 if !replicas.is_empty() && !members.is_empty() {
                     self.lookup(members, key.0, replicas, results);
                 }
@@ -187,7 +188,9 @@ impl PlacementOracle {
                     return;
                 }
                 if owners.is_empty() || members.is_empty() || owners.iter().any(Option::is_none) {
-                    return results.check(place::TOTAL, all_found(node, owners, &members));
+                    let key = owners.iter().position(Option::is_none).unwrap_or(0) as u32;
+                    let total = all_found(node, owners, &members).map_err(|why| why + &self.positions(&members, key));
+                    return results.check(place::TOTAL, total);
                 }
                 results.met(place::TOTAL, 1);
                 let owners: Vec<NodeId> = owners.iter().map(|owner| owner.unwrap_or_default()).collect();
@@ -230,14 +233,18 @@ impl PlacementOracle {
         })
     }
 
+    fn positions(&self, members: &[NodeId], key: u32) -> String {
+        self.expected.as_ref().map(|expected| expected.positions(members, key)).unwrap_or_default()
+    }
+
     fn lookup(&mut self, members: Vec<NodeId>, key: u32, replicas: &[NodeId], results: &mut CheckResults) {
         let PlacementOracle { expected: Some(expected), answers, .. } = self else { return };
         let distinct = distinct(expected, &members, key, replicas);
         let right = expected.replicas(&members, key);
         // If the owner is wrong or appears twice, another check reports it already.
         let like = distinct.is_ok() && replicas[0] == right[0];
-        results.check(place::DISTINCT_REPLICAS, distinct);
-        results.check(place::ONE_OWNER, same_owner(key, replicas[0], right[0], &members));
+        results.check(place::DISTINCT_REPLICAS, distinct.map_err(|why| why + &expected.positions(&members, key)));
+        results.check(place::ONE_OWNER, same_owner(expected, key, replicas[0], &members));
         if like {
             let list = || format!("an answer names the replicas {replicas:?} for {} instead of {right:?}", Key(key));
             results.check(place::PREFERENCE_LIST, if replicas == right { Ok(()) } else { Err(list()) });
@@ -268,8 +275,7 @@ impl PlacementOracle {
 
         let even = balanced(expected, &members, owners);
         for (key, owner) in (0..).zip(owners).step_by(SAMPLE) {
-            let right = expected.owner(&members, key);
-            results.check(place::ONE_OWNER, same_owner(key, *owner, right, &members));
+            results.check(place::ONE_OWNER, same_owner(expected, key, *owner, &members));
         }
         results.check(place::ORDER_INDEPENDENT, answers.same_survey(place, owners));
         answers.monotone(expected.rules(), place, 0, owners, results);
@@ -297,11 +303,15 @@ fn all_found(node: NodeId, owners: &[Option<NodeId>], members: &[NodeId]) -> Res
     }
 }
 
-fn same_owner(key: u32, said: NodeId, right: NodeId, members: &[NodeId]) -> Result<(), String> {
+fn same_owner(expected: &mut ExpectedOwners, key: u32, said: NodeId, members: &[NodeId]) -> Result<(), String> {
+    let right = expected.owner(members, key);
     if said == right {
         return Ok(());
     }
-    Err(format!("an answer names {said} as the owner of {}, but of the members {members:?}, {right} owns it", Key(key)))
+    let (key, positions) = (Key(key), expected.positions(members, key));
+    Err(format!(
+        "an answer names {said} as the owner of {key}, but of the members {members:?}, {right} owns it{positions}"
+    ))
 }
 
 /// Checks that the nodes that store a key are distinct members, and that there are enough of them in enough zones.

@@ -359,6 +359,10 @@ impl FamilySpec for ReplicatedStore {
         super::picture::illustrator(setting)
     }
 
+    fn fact_in_words(_: NodeId, fact: &StoreFact) -> Option<String> {
+        Some(super::in_words::fact_in_words(fact))
+    }
+
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
         Remarks::narrator(super::story::remark_on)
     }

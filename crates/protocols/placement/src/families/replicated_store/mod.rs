@@ -24,6 +24,7 @@
 mod copies;
 mod deprecated;
 mod facts;
+mod in_words;
 mod load;
 mod losses;
 mod master;
