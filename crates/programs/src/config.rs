@@ -133,6 +133,9 @@ pub struct Config {
     /// With `page_cache`: the age at which changes reach the disk without a sync. Default: 30 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_back: Option<Nanos>,
+    /// Supervised: whether a busy program runs on until it is idle, so that its work is one step. Shrinking sets this.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub until_idle: bool,
     /// Supervised: whether traces show each system call that the supervisor handles.
     pub trace_calls: bool,
 }
@@ -172,6 +175,7 @@ impl Default for Config {
             page_cache: false,
             file_system: None,
             write_back: None,
+            until_idle: false,
             trace_calls: false,
         }
     }

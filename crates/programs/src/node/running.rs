@@ -26,6 +26,9 @@ pub const INIT_TIMEOUT: Nanos = Nanos::from_secs(10);
 const SYNCS_MAX: u32 = 200;
 /// The maximum number of immediate answers of `sim-clock` in one step.
 const ROUNDS_MAX: u32 = 10_000;
+
+/// With `until_idle`, a step has at most so many slices of work. A program that polls is never idle.
+const SLICES_MAX: u32 = 2_000;
 /// The maximum number of lines of standard error in the trace of a flood.
 const LAST_LINES: usize = 12;
 
@@ -208,6 +211,7 @@ impl Running {
             wake = match (self.feed(cx.id()), &self.wait) {
                 (true, _) => Wake::Input,
                 (_, Wait::Space) => Wake::Disk(self.has_space(cx)),
+                _ if cx.config().until_idle && self.process.is_busy() && round < SLICES_MAX => Wake::Time,
                 _ => break,
             };
         }
