@@ -15,14 +15,14 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-fn splitbrain(arguments: &[&str]) -> String {
+pub fn splitbrain(arguments: &[&str]) -> String {
     let ran = Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).current_dir(root()).output().unwrap();
     assert!(ran.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&ran.stderr));
     String::from_utf8(ran.stdout).unwrap()
 }
 
 /// Writes the page of a scenario.
-fn page(scenario: &str, name: &str) -> PathBuf {
+pub fn page(scenario: &str, name: &str) -> PathBuf {
     page_with(&[scenario], name)
 }
 
@@ -47,7 +47,7 @@ fn browse(page: &Path, options: &[&str]) -> String {
 }
 
 /// Runs a script in the page once it is ready, and returns the value of its last expression.
-fn evaluate(page: &Path, script: &str) -> Value {
+pub fn evaluate(page: &Path, script: &str) -> Value {
     let text = std::fs::read_to_string(page).unwrap();
     let driver = format!(
         r#"<script>
@@ -365,17 +365,4 @@ fn the_page_explains_a_failure_as_trace_does() {
         assert!(listed.len() < 45 && found["hidden"] == false && found["longest"].as_u64() <= Some(160), "{found:#}");
         assert_eq!(found["verdict"].as_str().unwrap().matches("as expected").count(), 1, "{found:#}");
     }
-}
-
-/// A shrunk schedule has requests that no client begins.
-#[test]
-#[ignore = "needs Chromium"]
-fn the_page_of_a_shrunk_stale_read_has_its_operations() {
-    let shrunk = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stale-read.json");
-    splitbrain(&["shrink", "raft/bugs/reads-locally", "--out", shrunk.to_str().unwrap()]);
-    assert!(!std::fs::read_to_string(&shrunk).unwrap().contains("begin c"));
-
-    let script = "return [...app.run.operations.values()].map((each) => each.outcome);";
-    let outcomes = evaluate(&page(shrunk.to_str().unwrap(), "stale-read.html"), script);
-    assert_eq!(outcomes, serde_json::json!(["answer", "answer"]));
 }

@@ -21,8 +21,9 @@ fn a_hunt_finds_and_shrinks_a_failure_that_repeats() {
     assert_eq!((found.code, found.value("verdict")), (1, "violated"), "{}", found.out);
     let small = ran(&["run", &out]);
     assert_eq!((small.code, small.value("verdict")), (0, "as expected: leader-completeness was violated"));
-    // The command in the report repeats the run.
-    let command = found.value("  repeat").strip_prefix("splitbrain ").unwrap().replace('\'', "");
+    // Without shrinking, the command in the report repeats the run.
+    let whole = ran(&["hunt", "raft", "--set", BUG, "--no-shrink"]);
+    let command = whole.value("  repeat").strip_prefix("splitbrain ").unwrap().replace('\'', "");
     let again = ran(&command.split(' ').collect::<Vec<_>>());
     assert!(again.out.contains("\n           leader-completeness: "), "{}", again.out);
     assert_eq!(format!("splitbrain {command}"), again.value("repeat").replace('\'', ""));

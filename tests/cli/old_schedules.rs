@@ -50,7 +50,11 @@ fn an_old_failure_file_keeps_its_run_until_the_user_changes_it() {
     let warning = "repeats with `multi-paxos` of an earlier release";
 
     let replayed = splitbrain(&["replay", path]);
-    assert!(replayed.out.contains("still fails: leader-completeness (the run is the same"), "{}", replayed.out);
+    assert!(
+        replayed.out.contains("still fails: leader-completeness was violated (the run is the same"),
+        "{}",
+        replayed.out
+    );
     assert!(replayed.err.contains(warning) && splitbrain(&["run", path]).err.contains(warning));
 
     let recorded: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();

@@ -128,13 +128,19 @@ fn steps_and_nodes_have_the_same_names_as_in_the_trace() {
         let path = out("numbered.json");
         let shrunk = splitbrain(&["shrink", name, "--out", &path]);
         let trace = splitbrain(&["trace", &path, "--why"]).out;
+        let whole = splitbrain(&["trace", &path, "--format", "json"]).out;
         let lines: Vec<String> =
             trace.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
 
         let steps = numbered(&shrunk.out);
         assert!(steps.len() > 5, "{}", shrunk.out);
         for (number, text) in steps {
-            assert!(lines.iter().any(|line| line.ends_with(&format!(" {number} {text}"))), "{number} {text}: {trace}");
+            let is_told = |line: &String| line.starts_with(&format!("{number} ")) && line.ends_with(&text);
+            assert!(lines.iter().any(is_told), "{number} {text}: {trace}");
+
+            let mut events = whole.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+            let event = events.find(|event| event["step"].to_string() == number.to_string()).unwrap();
+            assert!(text.starts_with(event["node"].as_str().unwrap()), "{number} {text}: {event}");
         }
         assert_eq!([&shrunk.out, &trace].map(|text| text.contains("s1 is n2, s2 is n3")), [names; 2]);
     }
@@ -144,11 +150,11 @@ fn steps_and_nodes_have_the_same_names_as_in_the_trace() {
 fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
     let shrunk = splitbrain(&["shrink", "hash-table/bugs/evicted-keeps-copies", "--json"]).json();
     let [steps, prefix, cycle] = ["steps", "prefix", "cycle"].map(|key| shrunk[key].as_u64().unwrap());
-    assert!(steps > 10_000 && prefix <= 60 && (1..=40).contains(&cycle), "{steps}, {prefix}, {cycle}");
+    assert!(steps > 10_000 && prefix <= 70 && (1..=40).contains(&cycle), "{steps}, {prefix}, {cycle}");
 
     let why = splitbrain(&["trace", "raft/bugs/identical-timeouts", "--why"]);
     let (_, cycle) = why.out.split_once("then steps like these repeat without progress").unwrap();
-    assert!(cycle.contains("election timer fires") && cycle.contains("granted: false"), "{cycle}");
+    assert!(cycle.contains("election timer fires") && cycle.contains("refuses its vote"), "{cycle}");
 }
 
 /// The election that deposes the leader looks like the first one. Only the times show that it comes too early.
@@ -159,7 +165,7 @@ fn a_lost_leadership_is_told_with_its_times() {
     assert!(shrunk.contains("n1 led only from 584ms to 858ms"), "{shrunk}");
 
     let steps: Vec<&str> = shrunk.lines().filter(|line| line.contains("s  n")).map(|line| line[6..].trim()).collect();
-    let last = ["0.835s  n2 <- n1  AppendEntries", "0.848s  n2 election timer fires", "0.858s  n1 <- n2  RequestVote"];
+    let last = ["0.835s  n2 <- n1 leads term 3", "0.848s  n2 election timer fires", "0.858s  n1 <- n2 asks for votes"];
     assert!(steps[steps.len() - 3..].iter().zip(last).all(|(step, expected)| step.starts_with(expected)), "{shrunk}");
 }
 

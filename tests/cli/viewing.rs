@@ -35,7 +35,7 @@ fn a_page_that_cannot_be_written_is_an_error() {
 /// The explanation contains the vote, the crash and the second vote, and is much shorter than the trace.
 #[test]
 fn a_trace_can_be_reduced_to_the_steps_that_explain_the_violation() {
-    let ran = splitbrain(&["trace", TWO_LEADERS, "--why"]);
+    let ran = splitbrain(&["trace", TWO_LEADERS, "--why", "--verbose"]);
     assert_eq!(ran.code, 0, "{}", ran.err);
     let place = |text: &str| ran.out.find(text).unwrap_or_else(|| panic!("no {text} in {}", ran.out));
     assert!(place("n1   <- n3  RequestVote#6") < place("n1    crashes"), "{}", ran.out);

@@ -228,10 +228,13 @@ pub(crate) struct TraceArgs {
     /// Show only facts, that is, what the protocol reports to the checks
     #[arg(long)]
     pub facts: bool,
-    /// Shows only the steps that explain the failure: those that a violation needs, or the prefix and the cycle of a
+    /// Tell only the steps that explain the failure: those that a violation needs, or the prefix and the cycle of a
     /// stall
     #[arg(long, conflicts_with = "causes")]
     pub why: bool,
+    /// With --why, show all of these steps, each with all its lines
+    #[arg(long, short, requires = "why")]
+    pub verbose: bool,
     /// Show only steps that could have caused the violation: earlier steps of the same nodes, and those that sent them
     /// messages
     #[arg(long)]

@@ -1,12 +1,17 @@
-//! The parts of a report that the summary of a run lacks: its story, and whether its clients lasted.
+//! The parts of a report that the summary of a run lacks: its story, its reasons, and whether its clients lasted.
 
 use crate::examined::Examined;
 use crate::shrunk::aliases;
+use crate::table::number;
+use crate::told::{Teller, described};
+use crate::why::Why;
 use serde_json::{Value, json};
-use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::story::Sentence;
-use splitbrain_engine::observe::story::Story;
+use splitbrain_core::node::{Nanos, PlantedBug, SortedMap};
+use splitbrain_core::spec::pattern::times;
+use splitbrain_core::spec::story::{Sentence, by_number};
+use splitbrain_engine::observe::story::{Disruption, Story};
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_scenario::Runnable;
 
 /// The story of a run.
@@ -18,6 +23,14 @@ pub struct Account {
     workload: Option<Workload>,
     /// The time at which the clients had no operations left, if a fault lasted longer.
     ran_out: Option<Nanos>,
+    /// The end of the period that the family's summaries are about, if the run went on after it.
+    period: Option<Nanos>,
+    /// The number of those summaries, which end the story.
+    summaries: usize,
+    disruption: Option<Disruption>,
+    /// The settings that end the disruption, as options, and how often the term then rises.
+    remedy: Option<(String, u64)>,
+    pub(crate) mistakes: Vec<String>,
     pub(crate) examined: Examined,
 }
 
@@ -51,8 +64,59 @@ impl Account {
             aliases: aliases(&ready.harness()),
             workload: Workload::of(ready),
             ran_out: summary.ran_out(story, file.run.length).filter(|_| is_whole && !file.workload.once),
+            period: story.period().filter(|end| *end < summary.time),
+            summaries: story.summaries().count(),
+            disruption: story.disruption(),
+            remedy: None,
+            mistakes: Vec::new(),
             examined,
         }
+    }
+
+    /// Returns whether a node keeps raising the term.
+    pub fn has_disruption(&self) -> bool {
+        self.disruption.is_some()
+    }
+
+    /// Notes that the term rises only `rises` times with these options.
+    pub fn add_remedy(&mut self, options: String, rises: u64) {
+        self.remedy = Some((options, rises));
+    }
+
+    /// Notes the steps of an explanation in which planted bugs take effect. `bugs` describes them.
+    pub fn add_mistakes(&mut self, recording: &Recording, why: &Why, bugs: &[PlantedBug]) {
+        const STEPS_NAMED: usize = 4;
+        let teller = Teller::of(recording, why.correction.as_ref());
+        let place = |line: usize| {
+            let Line { step, node, .. } = &recording.lines[line];
+            format!("{}{}", number(*step), node.map_or(String::new(), |node| format!(" at {node}")))
+        };
+
+        let mut places: SortedMap<String, Vec<String>> = SortedMap::new();
+        for step in why.explanation.all_steps().map(|line| teller.step(line)) {
+            step.mistakes.into_iter().for_each(|bug| places.entry(bug).or_default().push(place(step.line)));
+        }
+        for (bug, mut places) in places {
+            places.dedup();
+            let steps = by_number(places.len(), "step", "steps");
+            let more = if places.len() > STEPS_NAMED { ", and later ones" } else { "" };
+            places.truncate(STEPS_NAMED);
+            self.mistakes.extend([described(&bug, bugs), format!("in {steps} {}{more}", places.join(", "))]);
+        }
+        self.mistakes.extend(why.correction.iter().map(|it| format!("in step {}, {}", place(it.line), it.text)));
+    }
+
+    /// Says who raises the term, and what ends that.
+    pub(crate) fn of_terms(&self) -> Vec<String> {
+        let Some(Disruption { node, terms }) = self.disruption else { return Vec::new() };
+        let remedy = self.remedy.iter().map(|(options, rises)| match rises {
+            0 => format!("with `{options}`, the term does not rise"),
+            rises => format!("with `{options}`, the term rises {}", times(*rises)),
+        });
+        [format!("{node} begins {} of these terms without winning them", number(terms))]
+            .into_iter()
+            .chain(remedy)
+            .collect()
     }
 
     pub(crate) fn story(&self) -> Vec<String> {
@@ -62,7 +126,15 @@ impl Account {
             Some(at) => format!("{:<7} {}", at.to_string(), sentence.text),
             None => sentence.text.clone(),
         };
-        self.story.iter().map(line).collect()
+        let mut lines: Vec<String> = self.story.iter().map(line).collect();
+
+        let first = lines.len() - self.summaries;
+        for (place, summary) in lines[first..].iter_mut().enumerate() {
+            let Some(end) = self.period else { break };
+            let period = format!("0-{}", end.rounded());
+            *summary = format!("{:<1$} {summary}", if place == 0 { &period } else { "" }, period.len().max(7));
+        }
+        lines
     }
 
     pub(crate) fn names(&self) -> Vec<String> {

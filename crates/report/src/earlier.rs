@@ -26,14 +26,23 @@ pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String>
         recording.lines.iter().filter_map(|line| fact(line).map(|text| (line, text))).collect();
     // The check failed at the first fact of this step that has most in common with the evidence.
     let failed = facts.iter().filter(|(line, _)| line.step == violation.step && line.node == violation.node);
-    let failed = failed.rev().max_by_key(|(line, text)| score(line, text)).map(|(_, text)| name(text));
-    let earlier = facts.iter().filter(|(line, _)| line.step < violation.step);
+    let failed = failed.rev().max_by_key(|(line, text)| score(line, text)).map(|(_, text)| *text);
+
+    // The evidence may leave out what the failed fact is about, such as its decree.
+    let is_about_other = |text: &str| {
+        let subjects = subject(text).zip(failed.and_then(subject));
+        subjects.is_some_and(|(one, own)| one != own && one[..1] == own[..1] && !named.contains(one))
+    };
+    let failed = failed.map(name);
+    let earlier = facts.iter().filter(|(line, text)| line.step < violation.step && !is_about_other(text));
     let scored = earlier.map(|(line, text)| (score(line, text), failed == Some(name(text)), *line, *text));
     let scored: Vec<_> = scored.filter(|(score, ..)| *score >= ENOUGH).collect();
     let best = scored.iter().map(|(score, is_same, ..)| (*score, *is_same)).max();
     let mut best: Vec<_> = scored.iter().filter(|(score, is_same, ..)| best == Some((*score, *is_same))).collect();
     best.drain(..best.len().saturating_sub(SHOWN));
-    best.iter().map(|(_, _, line, text)| sentence(line, text)).collect()
+
+    let in_words = |line: &Line| recording.words_of(recording.lines.element_offset(line)?).filter(|it| !it.is_empty());
+    best.iter().map(|(_, _, line, text)| sentence(line, in_words(line).unwrap_or(text))).collect()
 }
 
 fn fact(line: &Line) -> Option<&str> {
@@ -57,11 +66,20 @@ fn sentence(line: &Line, text: &str) -> String {
 
 /// Returns all names of things in a text: letters and a number, such as `n1`, `t3` or `c2#17`.
 fn identifiers(text: &str) -> SortedSet<&str> {
+    identifiers_in_order(text).collect()
+}
+
+/// Returns the first name in a fact.
+fn subject(fact: &str) -> Option<&str> {
+    identifiers_in_order(fact).next()
+}
+
+fn identifiers_in_order(text: &str) -> impl Iterator<Item = &str> {
     let is_one = |word: &&str| {
         let rest = word.trim_start_matches(|c: char| c.is_ascii_lowercase());
         rest.len() < word.len() && rest.starts_with(|c: char| c.is_ascii_digit())
     };
-    text.split(|c: char| !c.is_ascii_alphanumeric() && c != '#').filter(is_one).collect()
+    text.split(|c: char| !c.is_ascii_alphanumeric() && c != '#').filter(is_one)
 }
 
 /// Returns how much a common name says. Most facts concern one of few nodes, but a request is unique.

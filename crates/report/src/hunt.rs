@@ -43,13 +43,15 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
     }
 }
 
-/// Formats the report: what was found and how, and what each plan has shown. `disks` is in the order of the findings.
+/// Formats the report: what was found and how, and what each plan has shown. `examined` is in the order of the
+/// findings. The one at the index `shrunk` gets no commands, because those for its smallest form follow.
 pub fn text(
     entry: &Entry,
     scenario: &Scenario,
     candidates: &[Candidate],
     (hunt, examined): (&Hunt, &[Examined]),
     all: bool,
+    shrunk: Option<usize>,
 ) -> String {
     let used = (0..candidates.len()).filter(|plan| is_listed(candidates, hunt, *plan)).count();
     let mut lines = vec![
@@ -83,6 +85,7 @@ pub fn text(
     for (index, (found, strikes)) in hunt.found.iter().zip(&hunt.strikes).enumerate() {
         lines.push(String::new());
         lines.extend(failure(candidates, found, strikes, examined.get(index)));
+        lines.extend(commands(entry, found, shrunk == Some(index)));
         if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
             lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
         }
@@ -234,11 +237,18 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
         _ => lines.extend([format!("  after    {after}"), format!("  plans    {plans}")]),
     }
     lines.extend(drawn(scenario).map(|drawn| format!("  drawn    {drawn}")));
-    lines.extend([
-        format!("  repeat   {}", run_command("run", scenario, found.seed)),
-        format!("  trace    {} --why", run_command("trace", scenario, found.seed)),
-    ]);
     lines
+}
+
+fn commands(entry: &Entry, found: &Found, will_shrink: bool) -> Vec<String> {
+    let command = |verb| run_command(verb, found.drawn.scenario(), found.seed);
+    let repeat = format!("  repeat   {}", command("run"));
+    match will_shrink {
+        false => vec![repeat, format!("  trace    {} --why", command("trace"))],
+        // Shrinking servers takes minutes, for which the user may not wait.
+        true if entry.kind().shrinks_by_time => vec![repeat],
+        true => vec![format!("  seed     {}", found.seed)],
+    }
 }
 
 /// Servers get to few of their plans in a short hunt.

@@ -8,6 +8,7 @@ use crate::trace;
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_search::shrink::{Words, plain_words};
 
 /// The maximum number of faults that are listed although they repeat an earlier one.
 const FAULTS_MAX: usize = 20;
@@ -15,7 +16,7 @@ const FAULTS_MAX: usize = 20;
 const ROLES_MAX: usize = 8;
 
 /// Returns the steps of each kind, as the indexes of their first lines.
-fn kinds(lines: &[Line]) -> Vec<Vec<usize>> {
+pub(crate) fn kinds(lines: &[Line]) -> Vec<Vec<usize>> {
     let (mut kinds, mut places) = (Vec::new(), Lookup::new());
     let mut begin = 0;
     for step in lines.chunk_by(|_, next| !trace::begins_step(&next.what)) {
@@ -32,36 +33,30 @@ fn kinds(lines: &[Line]) -> Vec<Vec<usize>> {
 
 /// Returns the words of an event that matter. Returns `None` for an event that says nothing about its step.
 pub(crate) fn kind_of(what: &TraceEvent) -> Option<String> {
-    let variants = |word: &str| word.starts_with(char::is_uppercase) || ["true", "false"].contains(&word);
     Some(match what {
         TraceEvent::Chose { .. } => return None,
-        TraceEvent::Delivered { text, .. } => words("receives", text, variants),
-        TraceEvent::Sent { text, .. } => words("sends", text, variants),
-        TraceEvent::Wrote { record, .. } => words("writes", record, variants),
-        TraceEvent::Fact { fact, .. } => words("fact", fact, variants),
-        TraceEvent::Changed { after, .. } => words("becomes", after.split(' ').next().unwrap_or(after), |_| true),
+        TraceEvent::Delivered { text, .. } => plain_words("receives", text, Words::Variants),
+        TraceEvent::Sent { text, .. } => plain_words("sends", text, Words::Variants),
+        TraceEvent::Wrote { record, .. } => plain_words("writes", record, Words::Variants),
+        TraceEvent::Fact { fact, .. } => plain_words("fact", fact, Words::Variants),
+        TraceEvent::Changed { after, .. } => {
+            plain_words("becomes", after.split(' ').next().unwrap_or(after), Words::All)
+        }
         TraceEvent::Begun { .. } => "begins".to_owned(),
         TraceEvent::Requested { .. } => "is asked".to_owned(),
         TraceEvent::Answered { .. } | TraceEvent::Replied { done: true, .. } => "done".to_owned(),
         TraceEvent::Undelivered { why, .. } => (*why).to_owned(),
-        _ => words("", &trace::words(what), |_| true),
+        _ => plain_words("", &trace::words(what), Words::All),
     })
 }
 
-/// Returns the words of a text that have no digits and that `matters` accepts, each once.
-fn words(label: &str, text: &str, matters: fn(&str) -> bool) -> String {
-    let all = text.split(|c: char| !c.is_alphanumeric() && c != '_');
-    let chosen: SortedSet<&str> = all.filter(|word| !word.contains(char::is_numeric) && matters(word)).collect();
-    format!("{label}: {}", chosen.into_iter().collect::<Vec<_>>().join(" "))
-}
-
 /// Returns the latest faults, the first step of each kind, and the first one of each kind that `is_suspect` selects.
-pub(crate) fn without_repeats(lines: &[Line], is_suspect: &dyn Fn(&Line) -> bool) -> Vec<usize> {
+pub(crate) fn without_repeats(lines: &[Line], kinds: &[Vec<usize>], is_suspect: &dyn Fn(&Line) -> bool) -> Vec<usize> {
     let faults = (0..lines.len()).rev().filter(|place| is_fault(&lines[*place].what));
     let mut chosen: SortedSet<usize> = faults.take(FAULTS_MAX).collect();
-    for steps in kinds(lines) {
+    for steps in kinds {
         chosen.insert(steps[0]);
-        chosen.extend(steps.into_iter().find(|step| is_suspect(&lines[*step])));
+        chosen.extend(steps.iter().copied().find(|step| is_suspect(&lines[*step])));
     }
     chosen.into_iter().collect()
 }
@@ -84,15 +79,15 @@ pub(crate) fn turning_points(recording: &Recording, end: usize) -> Vec<usize> {
 
 /// Returns the last round of the steps that go on from the time `since` until the end: one step for each kind and each
 /// node that causes it. A step goes on if it occurs in each of the last two thirds of that time.
-pub(crate) fn cycle(lines: &[Line], since: Nanos) -> Vec<usize> {
+pub(crate) fn cycle(lines: &[Line], kinds: &[Vec<usize>], since: Nanos) -> Vec<usize> {
     let end = lines.last().map_or(since, |line| line.time);
     let third = Nanos(end.saturating_sub(since).0 / 3);
     let is_in_middle = |step: &usize| (end - third * 2..end - third).contains(&lines[*step].time);
 
     let mut cycle = Vec::new();
-    for steps in kinds(lines) {
+    for steps in kinds {
         let mut by_cause: SortedMap<Option<NodeId>, Vec<usize>> = SortedMap::new();
-        for step in steps {
+        for step in steps.iter().copied() {
             let cause =
                 if let TraceEvent::Delivered { from, .. } = lines[step].what { Some(from) } else { lines[step].node };
             by_cause.entry(cause).or_default().push(step);

@@ -44,7 +44,12 @@ pub(crate) fn latency_line(requests: &Requests) -> Option<String> {
     match (latencies.count(), latencies.unserved) {
         (0, _) => None,
         (_, 0) => Some(line),
-        (_, unserved) => Some(format!("{line}; {} without success count as beyond the deadline", number(unserved))),
+        (all, unserved) => {
+            let (unserved, all, end) = (number(unserved), number(all), requests.window.end.rounded());
+            Some(format!(
+                "{line}; {unserved} of the {all} until {end} had no success, and count as beyond the deadline"
+            ))
+        }
     }
 }
 

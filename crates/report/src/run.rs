@@ -2,8 +2,7 @@
 
 use crate::account::Account;
 use crate::table::{columns, count, number};
-use crate::trace::seconds;
-use crate::{earlier, requests, twice};
+use crate::twice;
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::pattern::times;
@@ -14,11 +13,17 @@ use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Scenario, SeedRange, Twice, VerdictKind};
 
 mod commands;
+mod service;
+mod verdict;
 
 pub use commands::{command, command_on, command_with, repeat};
+use service::{clients, doubts, leaders, messages};
 pub use splitbrain_results::shell::{program, quoted, quoted_path};
+pub use verdict::conclusions;
+use verdict::verdict;
 
-/// Formats the report on a run: the verdict first, then the length, faults, clients, checks and digest.
+/// Formats the report on a run. After the verdict, a failure has its evidence and its commands, and a pass has what the
+/// clients got. The story and the counters follow.
 ///
 /// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` shows all
 /// counters, even those of a pass and those that are 0.
@@ -32,31 +37,22 @@ pub fn text_with(
 ) -> String {
     let summary = &finished.summary;
     let mut lines = vec![format!("{}: {}", scenario.id, scenario.file.about), String::new()];
-    lines.extend(verdict(finished));
-    if let Ending::Violated(violation) = &summary.ending {
-        lines.extend(required(entry, violation.invariant));
+    lines.extend(findings(entry, scenario, seed, (finished, account)));
+
+    let is_calm = finished.verdict.kind == VerdictKind::Pass && summary.ending == Ending::Completed;
+    let mut service = Vec::new();
+    section(&mut service, "clients", clients(scenario, finished, account, verbose || !is_calm));
+    section(
+        &mut service,
+        "messages",
+        messages(summary).filter(|_| entry.kind().reports_messages).into_iter().collect(),
+    );
+    section(&mut service, "leaders", [leaders(summary), account.of_terms()].concat());
+    section(&mut service, "in doubt", doubts(summary));
+    if is_calm {
+        lines.append(&mut service);
     }
-    section(&mut lines, "stack", account.examined.stack());
-    section(&mut lines, "disk", account.examined.disks.losses());
-    section(&mut lines, "models", account.examined.disks.file_systems().into_iter().collect());
-    match &finished.twice {
-        None | Some(Twice::Interrupted) => {}
-        Some(Twice::Same) => lines.push("twice      the seed was run twice, and both runs are the same".to_owned()),
-        Some(Twice::Differs(difference)) => section(&mut lines, "twice", twice::lines(difference)),
-    }
-    if finished.verdict.kind != VerdictKind::Pass {
-        let why =
-            if matches!(finished.verdict.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
-        lines.push(format!("trace      {}{why}", command("trace", scenario, seed)));
-        lines.push(format!("view       {}", command("view", scenario, seed)));
-    }
-    // A bug may not show in every seed, so suggest to try more of them.
-    if matches!(finished.verdict.unmet, Some("violates" | "stalls")) && scenario.file.schedule.is_none() {
-        lines.push(format!("try        {}", command_on("sweep", scenario, " --seeds 0..1000")));
-    }
-    if finished.verdict.kind == VerdictKind::Unplayable {
-        section(&mut lines, "advice", crate::unplayable::advice(scenario));
-    }
+
     lines.push(String::new());
     lines.extend(head(entry, scenario, summary));
     lines.extend(drawn(scenario).map(|drawn| format!("drawn      {drawn}")));
@@ -69,10 +65,8 @@ pub fn text_with(
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
     section(&mut lines, "workload", account.workload());
-    section(&mut lines, "clients", clients(scenario, finished, account));
-    section(&mut lines, "messages", messages(summary).filter(|_| entry.kind().reports_messages).into_iter().collect());
-    section(&mut lines, "leaders", leaders(summary));
-    section(&mut lines, "in doubt", doubts(summary));
+    lines.append(&mut service);
+
     section(&mut lines, "reached", reached(scenario, finished, verbose));
     section(&mut lines, "checked", checked(summary, verbose));
     lines.extend(crate::properties::table(&summary.sometimes, false));
@@ -90,6 +84,38 @@ pub fn text_with(
     lines.push(format!("digest     {}", summary.digest));
     lines.push(format!("repeat     {}", repeat(scenario, seed, finished)));
     joined(lines)
+}
+
+/// Formats the verdict with its reasons, and the commands that show more.
+fn findings(entry: &Entry, scenario: &Scenario, seed: u64, (finished, account): (&Finished, &Account)) -> Vec<String> {
+    let mut lines = verdict(finished);
+    if let Ending::Violated(violation) = &finished.summary.ending {
+        lines.extend(required(entry, violation.invariant));
+    }
+    section(&mut lines, "mistake", account.mistakes.clone());
+    section(&mut lines, "stack", account.examined.stack());
+    section(&mut lines, "disk", account.examined.disks.losses());
+    section(&mut lines, "models", account.examined.disks.file_systems().into_iter().collect());
+    match &finished.twice {
+        None | Some(Twice::Interrupted) => {}
+        Some(Twice::Same) => lines.push("twice      the seed was run twice, and both runs are the same".to_owned()),
+        Some(Twice::Differs(difference)) => section(&mut lines, "twice", twice::lines(difference)),
+    }
+
+    if finished.verdict.kind != VerdictKind::Pass {
+        let why =
+            if matches!(finished.verdict.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
+        lines.push(format!("trace      {}{why}", command("trace", scenario, seed)));
+        lines.push(format!("view       {}", command("view", scenario, seed)));
+    }
+    // A bug may not show in every seed, so suggest to try more of them.
+    if matches!(finished.verdict.unmet, Some("violates" | "stalls")) && scenario.file.schedule.is_none() {
+        lines.push(format!("try        {}", command_on("sweep", scenario, " --seeds 0..1000")));
+    }
+    if finished.verdict.kind == VerdictKind::Unplayable {
+        section(&mut lines, "advice", crate::unplayable::advice(scenario));
+    }
+    lines
 }
 
 /// Returns a line about what a check requires. Its evidence says what has happened instead.
@@ -210,94 +236,6 @@ pub(crate) fn fault_row(fault: &FaultCount) -> Vec<String> {
     row
 }
 
-fn clients(scenario: &Scenario, finished: &Finished, account: &Account) -> Vec<String> {
-    let (summary, table) = (&finished.summary, &finished.observations.requests);
-    let clients = &summary.clients;
-    if clients.begun == 0 {
-        return vec![];
-    }
-    let ends = [(clients.done, "done"), (clients.refused, "refused"), (clients.unknown, "with an unknown result")];
-    let ends = ends.iter().filter(|(times, _)| *times > 0);
-    let ends: Vec<String> = ends.map(|(times, what)| format!("{} {what}", number(*times))).collect();
-    let ends = match &ends[..] {
-        [] => ", none done".to_owned(),
-        _ if clients.done == clients.begun => ", all done".to_owned(),
-        ends => format!(": {}", ends.join(", ")),
-    };
-    let retries =
-        if clients.retries == 1 { "1 retry".to_owned() } else { format!("{} retries", number(clients.retries)) };
-    let redirects = count(clients.redirects, "redirect");
-    let mut lines = vec![format!("{}{ends}; {retries}, {redirects}", count(clients.begun, "operation"))];
-    if clients.dropped > 0 {
-        lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
-    }
-    lines.extend(requests::availability_lines(table));
-    let good = table.availability();
-    let network = &scenario.file.network;
-    let has_loss = !network.loss.is_never() || network.overrides.iter().any(|links| links.network.loss.is_some());
-    let is_healthy =
-        summary.clients.service.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
-    if table.is_open && good.part < good.whole && is_healthy && !has_loss {
-        lines.push("nothing has failed, so the cluster is slow or overloaded, not down".to_owned());
-    }
-    if summary.settled.is_some() {
-        lines.extend(requests::latency_line(table));
-        lines.extend(requests::zone_lines(table, &scenario.file.workload.zones));
-    }
-    if let Some(read_back) = summary.read_back {
-        lines.push(format!(
-            "then {} of what was written, in {}",
-            count(read_back.reads, "read"),
-            count(read_back.steps, "more step")
-        ));
-    }
-    let (gap, since) = clients.longest_gap;
-    if gap > Nanos::ZERO {
-        lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
-    }
-    let downtime = table.downtime();
-    if downtime > gap {
-        lines.push(format!("{} in all outages that outlast their timeout", downtime.rounded()));
-    }
-    lines.extend(account.of_clients());
-    if let Some((wait, bound)) = summary.longest_wait_when_stable {
-        let (wait, bound) = (wait.rounded(), bound.rounded());
-        lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));
-    }
-    lines
-}
-
-/// Describes the cost of an operation, as Maelstrom's `msgs-per-op` does for servers.
-fn messages(summary: &Summary) -> Option<String> {
-    let hundredths = (summary.traffic.sent * 100).checked_div(summary.clients.begun)?;
-    Some(format!("{}.{:02} per operation between servers (msgs-per-op)", hundredths / 100, hundredths % 100))
-}
-
-fn leaders(summary: &Summary) -> Vec<String> {
-    let (Some((long, from)), Some(bumps)) = (summary.leaderless, summary.term_bumps) else { return vec![] };
-    let bumps = match bumps {
-        0 => String::new(),
-        bumps => format!("; the term rose {} after the first election", count(bumps, "time")),
-    };
-    let (long, from) = (long.rounded(), starting(from));
-    vec![format!("longest time without a leader {long}, {from}{bumps}")]
-}
-
-/// Says when a period started.
-fn starting(from: Nanos) -> String {
-    if from == Nanos::ZERO { "from the start".to_owned() } else { format!("starting at {}", from.rounded()) }
-}
-
-fn doubts(summary: &Summary) -> Vec<String> {
-    let Some(doubts) = &summary.doubts else { return vec![] };
-    let time = |time: Option<Nanos>| time.map_or_else(|| "-".to_owned(), Nanos::rounded);
-    let (min, median, max) = (time(doubts.shortest()), time(doubts.median()), time(doubts.longest()));
-    let times = count(doubts.times.len() as u64, "time");
-    let lasting =
-        if doubts.lasting > 0 { format!("; {} still at the end", number(doubts.lasting)) } else { String::new() };
-    vec![format!("{times}: min {min}, median {median}, max {max}{lasting}")]
-}
-
 fn reached(scenario: &Scenario, finished: &Finished, verbose: bool) -> Vec<String> {
     // The counters of facts help to explain any other verdict.
     let (summary, has_passed) = (&finished.summary, finished.verdict.kind == VerdictKind::Pass);
@@ -339,34 +277,3 @@ fn wrapped(items: &[String]) -> Vec<String> {
     }
     lines
 }
-
-fn verdict(finished: &Finished) -> Vec<String> {
-    let Finished { verdict, summary, .. } = finished;
-    let violated = match &summary.ending {
-        Ending::Violated(violation) => format!("{} was violated", violation.invariant),
-        Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => String::new(),
-    };
-    // A run with a violation does not begin with the word `pass`, even if the scenario expects the violation.
-    let expected = verdict.reasons.first().filter(|reason| reason.contains(AS_EXPECTED));
-    let mut lines = match expected {
-        Some(reason) if verdict.kind == VerdictKind::Pass => {
-            vec![format!("verdict    as expected: {}", reason.replacen(AS_EXPECTED, "", 1))]
-        }
-        Some(_) | None => vec![format!("verdict    {}", verdict.kind)],
-    };
-    // The next line contains the violation too, together with the evidence.
-    let rest = verdict.reasons.iter().skip(usize::from(lines[0].contains("as expected")));
-    lines.extend(rest.filter(|reason| **reason != violated).map(|reason| format!("           {reason}")));
-    if let Ending::Violated(violation) = &summary.ending {
-        lines.push(format!("           {}: {}", violation.invariant, violation.evidence));
-        let at = violation.node.map_or(String::new(), |node| format!(", at {node}"));
-        let time = seconds(violation.time);
-        lines.push(format!("           in step {}, at {time}s{at}", number(violation.step)));
-        let earlier = finished.recording.as_ref().map(|recording| earlier::steps(recording, violation));
-        lines.extend(earlier.into_iter().flatten().map(|step| format!("           {step}")));
-    }
-    lines
-}
-
-/// Part of the sentences about results that a scenario expects.
-const AS_EXPECTED: &str = ", as expected";

@@ -1,9 +1,10 @@
 //! Reports the result of `shrink`.
 
 use crate::table::{count, number};
+use crate::told::Teller;
 use crate::trace;
+use splitbrain_core::node::Harness;
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
@@ -69,73 +70,22 @@ fn is_of_client(line: &Line) -> bool {
     matches!(line.what, Requested { .. } | Answered { .. } | Refused { .. } | GaveUp { .. })
 }
 
-/// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.
+/// Formats a short run as a story: each step, and below it what changes.
 pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
-    told(&recording.lines.iter().collect::<Vec<_>>(), nodes, false)
-}
-
-/// Formats some lines of a run that depends on time as a story: each step with its time, the new state and the facts.
-pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
-    told(events, nodes, true)
-}
-
-/// Steps have the same numbers as in the trace. The events of clients are not steps, and the first start of each node
-/// is left out.
-fn told(events: &[&Line], nodes: u32, with_times: bool) -> Vec<String> {
-    let indent = " ".repeat(if with_times { 20 } else { 10 });
-    let (mut lines, mut effects) = (Vec::new(), Vec::new());
-    let mut repeated = (String::new(), 0);
-    for line in events.iter().filter(|line| line.step > u64::from(nodes) || !is_of_start(line)) {
-        match &line.what {
-            TraceEvent::Fact { fact, .. } => effects.push(fact.clone()),
-            TraceEvent::Logged { line } if line.kind == LogKind::Mistake => {}
-            TraceEvent::Logged { line } => {
-                lines.extend(below(&mut effects, &indent));
-                lines.push(format!("{indent}{line}"));
-            }
-            TraceEvent::Replied { done: true, .. } => effects.push(trace::words(&line.what)),
-            TraceEvent::Changed { after, .. } => effects.push(after.clone()),
-            what if trace::begins_step(what) => {
-                lines.extend(below(&mut effects, &indent));
-                let number = if has_number(what) { line.step.to_string() } else { String::new() };
-                let text = trace::entry(line);
-                if !fold(&mut lines, &mut repeated, &text) {
-                    let time = if with_times { milliseconds(line.time) } else { String::new() };
-                    lines.push(format!("{number:>4}  {time}{text}"));
-                    repeated = (text, 1);
-                }
-            }
-            _ => {}
-        }
-    }
-    lines.extend(below(&mut effects, &indent));
-    lines
-}
-
-/// Formats a time as a column, in seconds with three decimals.
-fn milliseconds(time: Nanos) -> String {
-    let milliseconds = time.0 / 1_000_000;
-    format!("{:>3}.{:03}s  ", milliseconds / 1000, milliseconds % 1000)
-}
-
-fn is_of_start(line: &Line) -> bool {
-    line.what == TraceEvent::Started || !trace::begins_step(&line.what)
-}
-
-/// Returns whether an event with a line of its own is a step. The others happen between steps.
-fn has_number(what: &TraceEvent) -> bool {
-    !matches!(
-        what,
-        TraceEvent::Begun { .. }
-            | TraceEvent::Answered { .. }
-            | TraceEvent::Refused { .. }
-            | TraceEvent::GaveUp { .. }
-            | TraceEvent::Client { .. }
-            | TraceEvent::Undelivered { .. }
-            | TraceEvent::Fault { .. }
-            | TraceEvent::ReadBack
-            | TraceEvent::Violated { .. }
+    crate::story::text(
+        &Teller::of(recording, None),
+        &recording.lines.iter().collect::<Vec<_>>(),
+        nodes,
+        &[],
+        usize::MAX,
     )
+}
+
+/// Formats some lines of a run as a story. They need not belong to a recording.
+pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
+    let mut recording = Recording::default();
+    recording.lines = events.iter().copied().cloned().collect();
+    story(&recording, nodes)
 }
 
 /// Says which nodes the other names in facts and violations mean: `s1 is n2, s2 is n3`.
@@ -145,24 +95,6 @@ pub fn aliases(harness: &Harness) -> Option<String> {
         harness.aliases.iter().take(NAMED).map(|(node, name)| format!("{name} is {node}")).collect();
     let more = if harness.aliases.len() > NAMED { ", and so on" } else { "" };
     (!named.is_empty()).then(|| named.join(", ") + more)
-}
-
-/// Counts a step that is the same as the one on the last line: `n3 tick timer fires (15 times)`. Returns false if it is
-/// different. `repeated` contains the text of that step, and how often it has happened.
-fn fold(lines: &mut [String], repeated: &mut (String, u64), text: &str) -> bool {
-    let (before, times) = repeated;
-    let Some(last) = lines.last_mut().filter(|last| *before == text && last.contains(text)) else { return false };
-    *times += 1;
-    let start = last.find(text).unwrap_or(0) + text.len();
-    last.truncate(start);
-    last.push_str(&format!(" ({times} times)"));
-    true
-}
-
-fn below(effects: &mut Vec<String>, indent: &str) -> Option<String> {
-    let line = (!effects.is_empty()).then(|| format!("{indent}{}", effects.join("; ")));
-    effects.clear();
-    line
 }
 
 /// Lists the settings of the protocol that a scenario makes, each as `key=value`.

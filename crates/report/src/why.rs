@@ -1,7 +1,8 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
 use crate::causes::{lines_of, story};
-use crate::repeats::{cycle, is_fault, kind_of, turning_points, without_repeats};
+use crate::correction::Correction;
+use crate::repeats::{cycle, is_fault, kind_of, kinds, turning_points, without_repeats};
 use crate::trace;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
@@ -30,7 +31,16 @@ const SCHEDULE_MAX: usize = 1000;
 /// The number of steps that `trace --why` may play to find out which ones are needed.
 pub const BUDGET: u64 = 3_000_000;
 
-impl Explanation {
+/// An explanation, with what a correct node would have done in one of its steps.
+#[derive(Clone, Debug)]
+pub struct Why {
+    /// The steps.
+    pub explanation: Explanation,
+    /// `None` if no bug is planted, or if no schedule repeats the failure.
+    pub correction: Option<Correction>,
+}
+
+impl Why {
     /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See [`needed_steps`] for
     /// the other parameters.
     pub fn of(
@@ -43,21 +53,46 @@ impl Explanation {
         let (recording, file) = (finished.recording.as_ref()?, &ready.scenario().file);
         let check = failed_check(&finished.summary, &file.expect)?;
         if file.schedule.as_ref().is_some_and(|lines| lines.len() <= SCHEDULE_MAX) {
-            return Some(Explanation::by_all_steps(recording));
+            let correction = Correction::of_schedule(ready, recording);
+            return Some(Why { explanation: Explanation::by_all_steps(recording), correction });
         }
 
         // The steps of an external program are too slow to play them thousands of times, and their logs seldom repeat.
-        let needed = match ready.kind().is_cheap_to_repeat {
-            false => Some(story(recording)).filter(|story| !story.is_empty()),
-            true => needed_steps(ready, (seed, finished), budget, interrupted, progress)
-                .map(|needed| in_whole_run(recording, &needed)),
+        let is_cheap = ready.kind().is_cheap_to_repeat;
+        let needed = is_cheap.then(|| needed_steps(ready, (seed, finished), budget, interrupted, progress)).flatten();
+        let steps = match &needed {
+            Some(needed) => Some(in_whole_run(recording, needed)),
+            None => Some(story(recording)).filter(|story| !is_cheap && !story.is_empty()),
         };
-        Some(match needed {
-            Some(needed) => Explanation::of_steps(
-                needed.into_iter().chain(story(recording)).chain(last_answer(&finished.summary, recording)),
+
+        let explanation = match steps {
+            Some(steps) => Explanation::of_steps(
+                steps.into_iter().chain(story(recording)).chain(last_answer(&finished.summary, recording)),
             ),
             None => Explanation::by_condensing(finished, recording, check),
+        };
+        Some(Why {
+            explanation,
+            correction: needed.as_ref().and_then(|needed| Correction::of_needed(needed, recording)),
         })
+    }
+}
+
+impl Explanation {
+    /// Returns the steps of [`Why::of`].
+    pub fn of(
+        ready: &dyn Runnable,
+        run: (u64, &Finished),
+        budget: u64,
+        interrupted: &AtomicBool,
+        progress: &mut dyn FnMut(usize),
+    ) -> Option<Self> {
+        Why::of(ready, run, budget, interrupted, progress).map(|why| why.explanation)
+    }
+
+    /// Iterates over the steps, and then over those of the cycle.
+    pub fn all_steps(&self) -> impl Iterator<Item = usize> {
+        self.steps.iter().chain(self.cycle.iter().flatten()).copied()
     }
 
     /// Lists every step of a short run.
@@ -79,13 +114,14 @@ impl Explanation {
             return Explanation::without_cycle(&finished.summary, recording);
         };
 
-        let cycle = cycle(&lines[..end], since);
+        let kinds = kinds(&lines[..end]);
+        let cycle = cycle(&lines[..end], &kinds, since);
         // A reason such as "n4 keeps a copy" begins with the node that has left something undone.
         let suspect = match &finished.summary.ending {
             Ending::Stalled(reasons) => reasons.first().and_then(|reason| reason.split(' ').next()?.parse().ok()),
             _ => None,
         };
-        let steps = without_repeats(&lines[..end], &|line| suspect.is_some() && line.node == suspect)
+        let steps = without_repeats(&lines[..end], &kinds, &|line| suspect.is_some() && line.node == suspect)
             .into_iter()
             .filter(|step| !cycle.contains(step))
             .collect();
@@ -106,7 +142,8 @@ impl Explanation {
         let is_later = |line: &Line| fault.is_some_and(|fault| line.time >= fault.time);
 
         Explanation::of_steps(
-            [without_repeats(lines, &is_later), turning_points(recording, end), story(recording)].concat(),
+            [without_repeats(lines, &kinds(lines), &is_later), turning_points(recording, end), story(recording)]
+                .concat(),
         )
     }
 

@@ -47,6 +47,10 @@ pub struct NodeKind {
     pub shrinking_seeds: [u64; 2],
     /// The maximum number of failures that shrinking tries as schedules.
     pub shrinking_alternatives: usize,
+    /// The number of steps that shrinking may play as schedules.
+    pub shrinking_steps: u64,
+    /// The switch in `config` with which a node needs only one step for work that otherwise takes many.
+    pub key_for_fewer_steps: Option<&'static str>,
     /// The default time of a hunt, if its runs are too slow for the usual number of seeds.
     pub hunt_time: Option<Nanos>,
     pub(crate) scale: &'static Scale,
@@ -94,8 +98,10 @@ impl NodeKind {
             replay_seeds: if is_model { 200 } else { 20 },
             futures_at_once: if is_model { 10 } else { 1 },
             future_shrinking_runs: if is_model { 150 } else { 12 },
-            shrinking_seeds: if is_model { [20, 300] } else { [8, 8] },
+            shrinking_seeds: if is_model { [2, 300] } else { [8, 8] },
             shrinking_alternatives: if is_model { 6 } else { 1 },
+            shrinking_steps: if is_model { 20_000_000 } else { 300_000 },
+            key_for_fewer_steps: (is_program && !is_server).then_some("until_idle"),
             hunt_time: is_server.then_some(Nanos::from_secs(600)),
             scale: match (is_model, is_server) {
                 (true, _) => &scale::MODELS,

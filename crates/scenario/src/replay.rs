@@ -2,11 +2,12 @@
 
 use crate::Prepared;
 use crate::run::AnyRun;
+use splitbrain_core::node::RequestId;
 use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{self, Line};
-use splitbrain_engine::run::subset::AnySteps;
+use splitbrain_engine::run::subset::{AnySteps, Playing};
 
 /// The steps of a run, any part of which can be played again.
 pub trait Replay: Send + Sync {
@@ -19,6 +20,21 @@ pub trait Replay: Send + Sync {
     /// Returns whether these steps violate a check even without the planted bugs, although the original run does not.
     /// They then show something else, such as a timer that never expires.
     fn fails_without_bugs(&self, kept: &[usize]) -> bool;
+
+    /// Returns, for each step, the earlier one without which it is impossible, if that is known.
+    fn causes(&self) -> Vec<Option<usize>> {
+        vec![None; self.count()]
+    }
+    /// Returns the request of a client to which a step refers.
+    fn request_of(&self, _step: usize) -> Option<RequestId> {
+        None
+    }
+    /// Plays steps without the planted bugs. Returns `None` if there are none, or if the run fails without them too.
+    fn play_without_bugs(&self, _kept: &[usize], _record: bool) -> Option<Replayed> {
+        None
+    }
+    /// From now on, lets steps use other messages in place of those that are missing. See [`Playing::is_loose`].
+    fn loosen(&mut self) {}
 }
 
 /// The result of playing a part of a run.
@@ -37,6 +53,16 @@ struct RecordedSteps<'s> {
     /// The scenario without its planted bugs, if it has any and needs them to fail.
     correct: Option<Prepared>,
     steps: AnySteps,
+    is_loose: bool,
+}
+
+impl RecordedSteps<'_> {
+    fn play_with(&self, scenario: &Prepared, kept: &[usize], record: bool) -> Replayed {
+        let playing = Playing { record, is_loose: self.is_loose };
+        let (outcome, steps) = self.steps.play(kept, playing, scenario.scripted_blueprint());
+        let AnyRun { summary, recording, .. } = scenario.judged(outcome);
+        Replayed { summary, steps, recording }
+    }
 }
 
 impl Replay for RecordedSteps<'_> {
@@ -49,15 +75,27 @@ impl Replay for RecordedSteps<'_> {
     }
 
     fn play(&self, kept: &[usize], record: bool) -> Replayed {
-        let (outcome, steps) = self.steps.play(kept, record, self.simulation.scripted_blueprint());
-        let AnyRun { summary, recording, .. } = self.simulation.judged(outcome);
-        Replayed { summary, steps, recording }
+        self.play_with(self.simulation, kept, record)
     }
 
     fn fails_without_bugs(&self, kept: &[usize]) -> bool {
-        let Some(correct) = &self.correct else { return false };
-        let (outcome, _) = self.steps.play(kept, false, correct.scripted_blueprint());
-        matches!(correct.judged(outcome).summary.ending, Ending::Violated(_))
+        self.play_without_bugs(kept, false).is_some_and(|played| matches!(played.summary.ending, Ending::Violated(_)))
+    }
+
+    fn causes(&self) -> Vec<Option<usize>> {
+        self.steps.causes()
+    }
+
+    fn request_of(&self, step: usize) -> Option<RequestId> {
+        self.steps.request_of(step)
+    }
+
+    fn play_without_bugs(&self, kept: &[usize], record: bool) -> Option<Replayed> {
+        Some(self.play_with(self.correct.as_ref()?, kept, record))
+    }
+
+    fn loosen(&mut self) {
+        self.is_loose = true;
     }
 }
 
@@ -70,7 +108,7 @@ impl Prepared {
         let steps = AnySteps::of(self.script(lines, false), rehearsal);
 
         let all: Vec<usize> = (0..steps.count()).collect();
-        let (mut outcome, steps) = steps.play(&all, record, blueprint);
+        let (mut outcome, steps) = steps.play(&all, Playing { record, is_loose: false }, blueprint);
         // A violation ends the run before the remaining lines.
         let ended = matches!(outcome.summary.ending, Ending::Violated(_));
         let reached = steps.last().filter(|_| ended).map_or(all.len(), |last| last + 1);
@@ -98,7 +136,12 @@ impl Prepared {
         let steps = AnySteps::of(self.script(&lines, false), self.scripted_blueprint());
         let is_correct =
             |correct: &Prepared| !matches!(correct.run_from(seed, false).summary.ending, Ending::Violated(_));
-        Ok(Box::new(RecordedSteps { simulation: self, correct: self.without_bugs().filter(is_correct), steps }))
+        Ok(Box::new(RecordedSteps {
+            simulation: self,
+            correct: self.without_bugs().filter(is_correct),
+            steps,
+            is_loose: false,
+        }))
     }
 
     fn without_bugs(&self) -> Option<Prepared> {

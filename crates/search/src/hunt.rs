@@ -22,6 +22,7 @@ use strategy::{Strategy, rarity};
 
 mod candidates;
 mod cause;
+mod fixed_members;
 pub(crate) mod futures;
 mod job;
 mod plans;
@@ -32,6 +33,7 @@ mod strategy;
 
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
+pub use fixed_members::with_fixed_members;
 pub use rounds::Stop;
 pub use search::Search;
 

@@ -16,7 +16,7 @@ use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::liveness::LivenessBounds;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::overrides::{Draw, Redraw};
-use splitbrain_engine::run::subset::AnySteps;
+use splitbrain_engine::run::subset::{AnySteps, Playing};
 use splitbrain_engine::run::{scripted, setup, timed};
 use std::marker::PhantomData;
 
@@ -187,7 +187,7 @@ impl<O: Clone> Steps<O> {
     where
         N: Node<Family: FamilySpec<Op = O>>,
     {
-        let (outcome, steps) = self.steps.play(kept, record, Blueprint::of::<N>(config));
+        let (outcome, steps) = self.steps.play(kept, Playing { record, is_loose: false }, Blueprint::of::<N>(config));
         Played { outcome: Outcome::of(outcome), steps }
     }
 }

@@ -140,6 +140,7 @@ pub mod hunt {
             &all_to_inner(candidates),
             (&hunt.to_inner(), &[]),
             all,
+            None,
         )
     }
 

@@ -99,7 +99,7 @@ pub(crate) struct HuntArgs {
     /// Return to runs that have reached rare situations, and continue them in other ways
     #[arg(long)]
     pub guide: bool,
-    /// Write the shrunk failure as a scenario
+    /// Write the shrunk failure to this file [default: one in `output/shrunk`, or none with --json]
     #[arg(long, short, value_name = "FILE", conflicts_with = "all")]
     pub out: Option<PathBuf>,
     /// Do not shrink the failure
@@ -201,7 +201,7 @@ pub(crate) struct BugsArgs {
 pub(crate) struct ShrinkArgs {
     #[command(flatten)]
     pub run: OneRun,
-    /// Write the result as a scenario
+    /// Write the result to this file [default: one in `output/shrunk`, or none with --json]
     #[arg(long, short, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Simplify only the scenario, and keep its time and its seed. By default, the result is a schedule

@@ -11,17 +11,18 @@ use crate::shared::open::{Opened, candidates};
 use crate::shared::output::{Failure, print, print_json, print_report, say, warn_once};
 use crate::shared::progress::deadline;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{as_json, show, shrink_seed, write};
+use crate::shared::smallest::{Shrunk, as_json, show, shrink_seed, write};
 use crate::shared::workers::{Workers, workers};
 use budget::{Budget, watch};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
 use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{ForServers, Found, Hunt, Search, Stop};
+use splitbrain_search::hunt::{Candidate, ForServers, Found, Hunt, Search, Stop, with_fixed_members};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -139,6 +140,14 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
     hunted.found.iter().map(seen).collect()
 }
 
+/// Shrinks a failure. If the result needs a change of members, prefers another run that does not.
+fn smallest(entry: &Entry, candidates: &[Candidate], found: &Found, quiet: bool) -> Option<Shrunk> {
+    let shrunk = shrink_seed(entry, found.drawn.scenario(), found.seed, true, quiet)?;
+    let other = with_fixed_members(candidates, found, shrunk.file(), shrunk.steps());
+    let other = other.and_then(|(drawn, seed)| shrink_seed(entry, drawn.scenario(), seed, true, quiet));
+    Some(shrunk.unless_plainer(other))
+}
+
 /// Prints the report, and shrinks the first new one.
 fn report(
     (opened, search): (&Opened, &Search),
@@ -152,23 +161,26 @@ fn report(
     let examine = |found: &Found| Examined::of(entry, &*found.drawn, found.seed, None);
     let examined: Vec<Examined> = hunted.found.iter().map(examine).collect();
 
+    let is_new = |found: &Found| !search.stop.known.iter().any(|known| known.covers(&found.kind()));
+    let first = hunted.found.iter().position(is_new).unwrap_or(0);
+    let may_shrink = !args.all && !args.no_shrink && !interrupt::is_set();
+    let found = hunted.found.get(first).filter(|found| may_shrink && found.reason != Reason::nondeterminism());
+
     let mut json = args.json.then(|| text::json(entry, scenario, candidates, (hunted, &examined)));
     if !args.json {
-        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), args.all))?;
+        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), args.all, found.map(|_| first)))?;
     }
     for line in recorded {
         if args.json { line?.iter().for_each(|line| say(line)) } else { print(&joined(line?))? }
     }
 
-    let new = hunted.found.iter().find(|found| !search.stop.known.iter().any(|known| known.covers(&found.kind())));
-    let found = new.or(hunted.found.first()).filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
     let mut written = Ok(());
-    if let Some(found) = found.filter(|found| found.reason != Reason::nondeterminism()) {
+    if let Some(found) = found {
         if !args.json {
             print(&joined(["", "shrunk", ""]))?;
         }
         let drawn = found.drawn.scenario();
-        let shrunk = pool.install(|| shrink_seed(entry, drawn, found.seed, true, quiet));
+        let shrunk = pool.install(|| smallest(entry, candidates, found, quiet));
         let shrunk = shrunk.ok_or_else(|| Failure::Internal(format!("seed {} failed only once", found.seed)))?;
         match &mut json {
             Some(json) => {

@@ -64,7 +64,9 @@ impl Replayed {
 
     fn line(&self, path: &Path) -> String {
         let Replayed { state, details, .. } = self;
-        let check = self.check.as_ref().map_or(String::new(), |check| format!(": {check}"));
+        let is_violated = self.answer == Answer::StillFails && self.check.as_deref() != Some("stalled");
+        let verb = if is_violated { " was violated" } else { "" };
+        let check = self.check.as_ref().map_or(String::new(), |check| format!(": {check}{verb}"));
         let is_fixed = self.answer == Answer::Fixed && self.check.is_some();
         format!("{}: {}{state}{check} ({details})", path.display(), if is_fixed { "fixed, " } else { "" })
     }

@@ -1,6 +1,7 @@
 //! `run`: runs one seed, or several until the first failure.
 
 mod losses;
+mod reasons;
 
 use crate::args::{RunArgs, ScenarioArgs, Shown};
 use crate::shared::baseline::{with_baseline, without_faults};
@@ -14,6 +15,7 @@ use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{NewFile, write_files};
 use losses::count_losses;
+use reasons::add_reasons;
 use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::story::Story;
@@ -23,6 +25,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::account::Account;
 use splitbrain_report::examined::Examined;
+use splitbrain_report::why::failed_check;
 use splitbrain_report::{compare, json, places, run as text, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
@@ -70,9 +73,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         record_violation(&*ready, seed, &mut finished);
     }
     let continued = if is_whole { count_losses(&*ready, seed, &mut finished) } else { None };
-    let story = story_of(&*ready, seed, &finished, tells_story);
-    let examined = Examined::of(entry, &*ready, seed, Some(&finished));
-    let account = Account::of(&*ready, &finished.summary, &story, examined);
+    let account = account_of(entry, &*ready, (seed, &finished), tells_story, args);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
     let compared = compared.filter(|_| !interrupt::is_set());
@@ -98,6 +99,17 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         }
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+/// Only a report for people has the reasons, which take further runs.
+fn account_of(entry: &Entry, ready: &dyn Runnable, run: (u64, &Finished), is_told: bool, args: &RunArgs) -> Account {
+    let (seed, finished) = run;
+    let story = story_of(ready, seed, finished, is_told);
+    let mut account = Account::of(ready, &finished.summary, &story, Examined::of(entry, ready, seed, Some(finished)));
+    if !args.json {
+        add_reasons(entry, ready, seed, finished, &mut account);
+    }
+    account
 }
 
 /// Returns the story of a run, which repeats the run unless that has told it.
@@ -142,11 +154,14 @@ fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Fa
     Ok(seeds(args, &opened.scenario.file))
 }
 
-/// Adds a recording to a violation. The report refers to earlier steps, which only a recording contains.
+/// Adds a recording to a violation, and to any failure with a planted bug. The report refers to earlier steps, which
+/// only a recording contains.
 fn record_violation(ready: &dyn Runnable, seed: u64, finished: &mut Finished) {
-    if matches!(finished.summary.ending, Ending::Violated(_)) && finished.recording.is_none() {
+    let Finished { summary, recording, .. } = &*finished;
+    let has_mistake = !summary.bugs.is_empty() && failed_check(summary, &ready.scenario().file.expect).is_some();
+    if (matches!(summary.ending, Ending::Violated(_)) || has_mistake) && recording.is_none() {
         // A node that is not deterministic may behave differently this time.
-        let again = ready.run(seed, true);
+        let again = ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) });
         if again.summary.digest == finished.summary.digest {
             finished.recording = again.recording;
             finished.observations = again.observations;

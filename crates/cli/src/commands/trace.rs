@@ -17,11 +17,14 @@ use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Line;
 use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
 use splitbrain_report::export::{mermaid, perfetto, shiviz};
+use splitbrain_report::run::{command, conclusions};
 use splitbrain_report::selection::Selection;
 use splitbrain_report::shrunk::aliases;
-use splitbrain_report::why::{BUDGET, Explanation};
-use splitbrain_report::{run::command, table::count, table::number, trace};
+use splitbrain_report::told::Teller;
+use splitbrain_report::why::{BUDGET, Why};
+use splitbrain_report::{story, table::count, table::number, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
 
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
@@ -40,7 +43,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     if args.out.as_ref().is_some_and(|path| path.extension().is_some_and(|extension| extension == "pcap")) {
         warn_once("this file gets no packets without `--format pcap`".to_owned());
     }
-    let finished = ready.run(seed, true);
+    let finished = ready.run_with(seed, RunOptions { words: args.why, ..RunOptions::recording(true) });
     drop(listening);
     if let Some(with) = &args.diff {
         let opened = Opened { entry, scenario, ready, swarm: None };
@@ -53,20 +56,24 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     if args.causes && !args.why && !matches!(finished.summary.ending, Ending::Violated(_)) {
         return Err(nothing("--causes"));
     }
-    let shown = match args.why {
-        true => {
-            let explanation = explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))?;
+    let why = args.why.then(|| explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))).transpose()?;
+    let shown = match &why {
+        Some(Why { explanation, .. }) => {
             let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
             Shown {
                 lines: selection.among(recording, explanation.lines(recording)),
                 cycle: cycle.map(|lines| (explanation.about_cycle(), lines)),
             }
         }
-        false => Shown { lines: selection.of(recording), cycle: None },
+        None => Shown { lines: selection.of(recording), cycle: None },
     };
 
     let format = if args.json { TraceFormat::Json } else { args.format };
-    let text = formatted(format, &shown, (&scenario, seed, &finished), &ready.harness())?;
+    let selects_lines = args.verbose || args.facts || !args.about.is_empty();
+    let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !selects_lines) {
+        Some(why) => in_words(&Teller::of(recording, why.correction.as_ref()), &shown, (entry, &*ready), &finished),
+        None => formatted(format, &shown, (&scenario, seed, &finished), &ready.harness())?,
+    };
     match &args.out {
         Some(path) => write_files(&[NewFile::bytes(path.clone(), text.as_bytes())])?,
         None => print_bytes(text.as_bytes())?,
@@ -111,13 +118,27 @@ impl Shown<'_> {
     }
 }
 
-fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Explanation> {
+fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Why> {
     let (_listening, mut progress) = (listen(), Progress::new(quiet));
-    let explanation = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
+    let why = Why::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
         progress.say(&format!("finding the steps that the violation needs: {} left", number(steps as u64)));
     });
     progress.clear();
-    explanation
+    why
+}
+
+/// Tells the steps of a failure on two screens at most.
+fn in_words(teller: &Teller, shown: &Shown, (entry, ready): (&Entry, &dyn Runnable), finished: &Finished) -> String {
+    const LINES_MAX: usize = 90;
+    let told = |lines: &[&Line], most| story::text(teller, lines, ready.scenario().file.nodes, entry.bugs, most);
+
+    let cycle = shown.cycle.iter().map(|(heading, lines)| [vec![(*heading).to_owned()], told(lines, LINES_MAX / 3)]);
+    let cycle: Vec<String> = cycle.flatten().flatten().collect();
+    let mut lines = told(&shown.lines, LINES_MAX.saturating_sub(cycle.len()));
+    lines.extend(cycle);
+    lines.extend(aliases(&ready.harness()));
+    lines.push("--verbose shows all lines of these steps".to_owned());
+    joined(lines.into_iter().chain(conclusions(&finished.verdict)))
 }
 
 /// Returns a recorded run in a format, with its control characters escaped.
@@ -147,9 +168,7 @@ fn formatted(
             if left_out > 0 {
                 text += &joined([format!("{} not shown", count(left_out as u64, "line"))]);
             }
-            let kind = finished.verdict.kind;
-            let reasons = finished.verdict.reasons.iter();
-            text += &joined(reasons.map(|reason| format!("{kind}: {}", reason.trim_end_matches(" was violated"))));
+            text += &joined(conclusions(&finished.verdict));
             for_people(&text)
         }
         TraceFormat::Jepsen => {

@@ -4,7 +4,7 @@ use crate::args::{OneRun, ScenarioArgs, ViewArgs};
 use crate::shared::catalog::Catalog;
 use crate::shared::compare::other_run;
 use crate::shared::doing::doing;
-use crate::shared::open::{failing_seed, no_seed_for_a_schedule, open};
+use crate::shared::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
 use crate::shared::output::{Failure, print};
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{NewFile, write_files};
@@ -35,7 +35,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
         None => run_and_pack(&*first.ready, seed),
     };
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = vec![for_page(&*first.ready, seed, &finished, writer)?];
+    let mut shown = vec![for_page(&first, seed, &finished, writer)?];
     let mut divergence = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
@@ -45,7 +45,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
         divergence = Some(found);
-        shown.push(for_page(&*second.ready, seed, &other, RunWriter::default())?);
+        shown.push(for_page(&second, seed, &other, RunWriter::default())?);
     }
     drop(listening);
 
@@ -90,17 +90,19 @@ fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
     let finished = ready.run_with(seed, options);
 
     let has_failed = failed_check(&finished.summary, &ready.scenario().file.expect).is_some();
-    if !has_failed || finished.recording.as_ref().is_some_and(Recording::is_whole) {
+    let is_enough = !ready.kind().is_cheap_to_repeat && finished.recording.as_ref().is_some_and(Recording::is_whole);
+    if !has_failed || is_enough {
         return (finished, writer.take());
     }
 
-    // The explanation of a failure needs all events at once.
+    // The explanation of a failure needs all events at once, and their words.
     drop((finished, writer));
-    (ready.run(seed, true), RunWriter::default())
+    (ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) }), RunWriter::default())
 }
 
-fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished, writer: RunWriter) -> Result<String, Failure> {
-    let mut header = page::explanation(ready, seed, finished);
+fn for_page(opened: &Opened, seed: u64, finished: &Finished, writer: RunWriter) -> Result<String, Failure> {
+    let ready = &*opened.ready;
+    let mut header = page::explanation(ready, seed, finished, opened.entry.bugs);
     header["run"] = page::heading(ready, seed, finished);
     let recording = finished.recording.as_ref().expect("the run was recorded");
     writer.finish(&header, recording).map_err(|error| Failure::Internal(error.to_string()))

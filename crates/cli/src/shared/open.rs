@@ -127,9 +127,13 @@ pub(crate) fn failing_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> 
 
 /// Checks a changed scenario like one from a file, and prepares it.
 pub(crate) fn load(entry: &Entry, scenario: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
+    entry.load(as_if_read(scenario, file)?).ok()
+}
+
+/// Returns a changed scenario as it is after it was written to a file, which forgets how it has come about.
+pub(crate) fn as_if_read(scenario: &Scenario, file: &ScenarioFile) -> Option<Scenario> {
     let text = file.to_json().ok()?.to_string();
-    let scenario = Scenario::parse(&text, &scenario.origin, &[]).ok()?;
-    entry.load(scenario).ok()
+    Scenario::parse(&text, &scenario.origin, &[]).ok()
 }
 
 /// Rejects a seed for a schedule, because a schedule leaves nothing to chance.

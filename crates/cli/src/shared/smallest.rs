@@ -1,28 +1,30 @@
 //! Finds and reports the smallest form of a failing run, for every command that shrinks.
 
-use crate::shared::open::load;
-use crate::shared::output::{Failure, print, print_report};
+use crate::shared::open::as_if_read;
+use crate::shared::output::{Failure, print, print_report, warn_once};
 use crate::shared::progress::Progress;
 use crate::shared::provenance::stamped;
 use crate::shared::write::{NewFile, write_files};
 use serde_json::{Map, Value, json};
+use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_engine::run::{interrupt, schedule};
+use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_report::run::{program, quoted_path, required};
+use splitbrain_report::correction::Correction;
+use splitbrain_report::run::{command, program, quoted_path, required};
+use splitbrain_report::told::Teller;
 use splitbrain_report::why::Explanation;
-use splitbrain_report::{scenario::text, shrunk, table::count, table::number};
-use splitbrain_scenario::{Expect, Scenario, ScenarioFile};
+use splitbrain_report::{scenario::text, shrunk, story, table::count, table::number};
+use splitbrain_scenario::{Expect, RunOptions, Scenario, ScenarioFile};
 use splitbrain_search::shrink::{
-    Failure as Found, Load, Part, Reason, alternatives, first_failure, freeze_faults, parts, shrink_settings,
-    shrink_steps, shrink_timed,
+    Failure as Found, Load, Part, Phase, Schedule, first_failure, freeze_faults, parts, shrink_settings, shrink_timed,
+    smallest_schedule,
 };
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-/// The maximum number of lines about steps. After an interrupt, there can be thousands.
-const LINES_MAX: usize = 300;
+/// The maximum number of lines about steps. Two screens then hold the whole report.
+const LINES_MAX: usize = 90;
 /// The same for a timeline of faults and operations, which is long if nothing could be removed.
 const TIMELINE_MAX: usize = 60;
 
@@ -31,8 +33,10 @@ struct Smallest {
     file: ScenarioFile,
     steps: u64,
     evidence: String,
-    /// The trace, and whether each of its steps is needed. `None` if only the scenario was simplified.
-    schedule: Option<(Recording, bool)>,
+    /// Whether it is a schedule of which each step is needed.
+    is_minimal: bool,
+    /// The steps in words.
+    story: Vec<String>,
     /// The parts of the scenario, if only that was simplified.
     parts: Vec<Part>,
     /// The faults and operations of real servers.
@@ -55,7 +59,8 @@ impl Smallest {
             file,
             steps,
             evidence,
-            schedule: None,
+            is_minimal: false,
+            story: Vec::new(),
             parts,
             timeline,
             condensed: None,
@@ -83,6 +88,17 @@ impl Shrunk {
         &self.smallest.file.expect
     }
 
+    /// Returns the smallest scenario.
+    pub fn file(&self) -> &ScenarioFile {
+        &self.smallest.file
+    }
+
+    /// Takes the result for a run with fewer features instead, unless that is more than twice as long.
+    pub fn unless_plainer(self, plainer: Option<Shrunk>) -> Shrunk {
+        let plainer = plainer.filter(|it| it.file().schedule.is_some() && it.steps() <= 2 * self.steps());
+        Shrunk { failed: self.failed, smallest: plainer.map_or(self.smallest, |plainer| plainer.smallest) }
+    }
+
     /// Returns the number of steps that remain. For a stall, these are its prefix and one round of its cycle.
     pub fn steps(&self) -> u64 {
         self.smallest.lasso().map_or(self.smallest.steps, |(prefix, cycle)| (prefix + cycle) as u64)
@@ -97,7 +113,8 @@ pub(crate) fn shrink_seed(
     by_steps: bool,
     quiet: bool,
 ) -> Option<Shrunk> {
-    let load = |file: &ScenarioFile| load(entry, scenario, file);
+    let original = as_if_read(scenario, &scenario.file)?;
+    let load = |file: &ScenarioFile| entry.load(original.with_file(file.clone()).ok()?).ok();
     let failed = first_failure(&load, &scenario.file, seed)?;
     let mut start = failed.clone();
     start.file.expect = expecting(&scenario.file.expect, &failed).into();
@@ -110,6 +127,7 @@ pub(crate) fn shrink_seed(
         let settings = shrunk::settings(&smallest.file);
         smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
     }
+    smallest.story = told(&load, &smallest, entry);
     progress.clear();
     Some(Shrunk { failed, smallest })
 }
@@ -131,15 +149,36 @@ fn drop_needless_settings(load: &Load, file: &mut ScenarioFile) {
     }
 }
 
-/// Prints a shrunk run, and writes it to a file if the user wants that.
+/// Prints a shrunk run, writes it to a file, and prints the commands for that file.
 pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> Result<(), Failure> {
     print_report(&report(&shrunk.failed, &shrunk.smallest))?;
-    if let Some(path) = out {
-        write(scenario, shrunk, path)?;
-        let path = quoted_path(&path.display().to_string());
-        print(&joined([format!("written    {path}: `{} run {path}` repeats it", program())]))?;
+
+    let usual = usual_path(scenario, shrunk);
+    let path = out.unwrap_or(&usual);
+    match write(scenario, shrunk, path) {
+        // Nobody has asked for this file, so it must not change the exit code.
+        Err(why) if out.is_none() => {
+            warn_once(format!("{why}; --out chooses another file"));
+            return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.failed.seed()))]));
+        }
+        written => written?,
     }
-    Ok(())
+
+    let (path, program) = (quoted_path(&path.display().to_string()), program());
+    print(&joined([
+        format!("written    {path}"),
+        format!("repeat     {program} run {path}"),
+        format!("trace      {program} trace {path} --why"),
+        format!("view       {program} view {path}"),
+    ]))
+}
+
+/// Returns a path that depends on the content, so that one failure never replaces another.
+fn usual_path(scenario: &Scenario, shrunk: &Shrunk) -> PathBuf {
+    let fingerprint = Digest::fingerprint(&json!(shrunk.smallest.file).to_string()) as u32;
+    let name = format!("{}-{}", scenario.file.protocol, shrunk.failed.reason.check);
+    let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
+    Path::new("output/shrunk").join(format!("{name}-{fingerprint:08x}.json"))
 }
 
 /// Writes a shrunk run as a scenario.
@@ -156,7 +195,7 @@ pub(crate) fn as_json(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk)
         "steps": smallest.steps,
         "prefix": smallest.lasso().map(|(prefix, _)| prefix),
         "cycle": smallest.lasso().map(|(_, cycle)| cycle),
-        "minimal": smallest.schedule.as_ref().is_some_and(|(_, all_needed)| *all_needed),
+        "minimal": smallest.is_minimal,
         "interrupted": interrupt::is_set(),
         "file": concise(scenario, smallest),
     })
@@ -183,19 +222,31 @@ fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) ->
     if start.file.schedule.is_none() && load(&start.file).is_some_and(|ready| ready.kind().shrinks_by_time) {
         return with_fixed_times(load, start, progress);
     }
+
+    let may_be_schedule = by_steps && !start.reason.is_stall();
+    let as_schedule = |found: &Found, progress: &mut Progress| {
+        let Schedule { failure, all_needed } = smallest_schedule(load, found, interrupted, &mut |phase| {
+            progress.say(&match phase {
+                Phase::Steps(left) => format!("removing steps: {} left", number(left as u64)),
+                Phase::Seeds(steps) => format!("trying simpler runs: {}", count(steps as u64, "step")),
+                Phase::Settings(steps) => format!("removing settings: {}", count(steps as u64, "step")),
+            });
+        })?;
+        Some(Smallest { is_minimal: all_needed, ..Smallest::of(failure) })
+    };
+    if let Some(smallest) = may_be_schedule.then(|| as_schedule(&start, progress)).flatten() {
+        return smallest;
+    }
+
     let simple = match start.file.schedule {
         Some(_) => start,
         None => shrink_settings(load, start, interrupted, |found| {
             progress.say(&format!("simplifying the scenario: {}", shrunk::size(&found.file, found.steps)));
         }),
     };
-    let candidates = match simple.file.schedule {
-        _ if !by_steps || simple.reason.is_stall() => Vec::new(),
-        Some(_) => vec![simple.clone()],
-        None => alternatives(load, simple.clone()),
-    };
-    let schedules = candidates.iter().filter_map(|found| as_schedule(load, found, progress));
-    schedules.min_by_key(|smallest| smallest.steps).unwrap_or_else(|| {
+
+    // The simpler run may no longer depend on time.
+    may_be_schedule.then(|| as_schedule(&simple, progress)).flatten().unwrap_or_else(|| {
         let simple = freeze_faults(load, simple, interrupted);
         let parts = if interrupt::is_set() { Vec::new() } else { parts(load, &simple) };
         Smallest { parts, condensed: condensed(load, &simple), ..Smallest::of(simple) }
@@ -203,9 +254,35 @@ fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) ->
 }
 
 fn condensed(load: &Load, found: &Found) -> Option<(Recording, Explanation)> {
-    let finished = load(&found.file).filter(|_| !interrupt::is_set())?.run(found.seed(), true);
+    let options = RunOptions { words: true, ..RunOptions::recording(true) };
+    let finished = load(&found.file).filter(|_| !interrupt::is_set())?.run_with(found.seed(), options);
     let explanation = Explanation::by_condensing(&finished, finished.recording.as_ref()?, &found.reason.check);
     Some((finished.recording?, explanation))
+}
+
+/// Returns the steps of the smallest run in words, with their headings.
+fn told(load: &Load, smallest: &Smallest, entry: &Entry) -> Vec<String> {
+    let nodes = smallest.file.nodes;
+    if let Some((recording, explanation)) = &smallest.condensed {
+        let teller = Teller::of(recording, None);
+        let roles = if explanation.cycle.is_none() { ", and the last changes of roles" } else { "" };
+        let cycle = explanation.lines_of_cycle(recording);
+        let cycle = cycle.map(|cycle| story::text(&teller, &cycle, nodes, entry.bugs, LINES_MAX / 3));
+        let room = LINES_MAX.saturating_sub(cycle.as_ref().map_or(0, Vec::len));
+
+        let mut lines = vec![format!("steps      the faults, the first step of each kind{roles}")];
+        lines.extend(story::text(&teller, &explanation.lines(recording), nodes, entry.bugs, room));
+        lines.extend(cycle.iter().map(|_| format!("cycle      {}", explanation.about_cycle())));
+        lines.extend(cycle.into_iter().flatten());
+        return lines;
+    }
+
+    let Some(ready) = smallest.file.schedule.as_ref().and_then(|_| load(&smallest.file)) else { return Vec::new() };
+    let Some(recording) = ready.run(0, true).recording else { return Vec::new() };
+    let lines: Vec<_> = recording.lines.iter().collect();
+    let correction = Correction::of_schedule(&*ready, &recording);
+    let story = story::text(&Teller::of(&recording, correction.as_ref()), &lines, nodes, entry.bugs, LINES_MAX);
+    [vec!["steps".to_owned()], story].concat()
 }
 
 fn with_fixed_times(load: &Load, start: Found, progress: &mut Progress) -> Smallest {
@@ -217,39 +294,6 @@ fn with_fixed_times(load: &Load, start: Found, progress: &mut Progress) -> Small
     Smallest { timeline, ..Smallest::of(simple) }
 }
 
-/// Turns the run into a schedule without needless steps. Returns `None` if no schedule repeats the failure.
-fn as_schedule(load: &Load, found: &Found, progress: &mut Progress) -> Option<Smallest> {
-    let ready = load(&found.file)?;
-    let replay = ready.steps(found.seed()).ok()?;
-    let fails = |summary: &Summary| Reason::of(summary, &found.file.expect).is_some_and(|(why, _)| why == found.reason);
-    let remaining = shrink_steps(replay.as_ref(), &fails, u64::MAX, interrupt::flag(), &mut |steps| {
-        progress.say(&format!("removing steps: {} left", number(steps as u64)));
-    })?;
-    let recording = replay.play(&remaining.steps, true).recording?;
-    let file = found.file.clone().played(schedule::of_recording(&recording, found.file.nodes));
-    // Steps for syncs are needed only if the failure depends on unsynced records.
-    let simpler = with_immediate_disks(&file).and_then(|simpler| first_failure(load, &simpler, 0));
-    let simpler = simpler.filter(|simpler| simpler.reason == found.reason);
-    if let Some(smallest) = simpler.and_then(|simpler| as_schedule(load, &simpler, progress)) {
-        return Some(smallest);
-    }
-    // The schedule must also fail outside of this search.
-    let finished = load(&file)?.run(0, true);
-    let (reason, evidence) = Reason::of(&finished.summary, &file.expect)?;
-    let schedule = Some((finished.recording?, remaining.all_needed));
-    let steps = remaining.steps.len() as u64;
-    (reason == found.reason).then(|| Smallest { file, steps, evidence, schedule, ..Smallest::of(found.clone()) })
-}
-
-/// Returns the schedule without its syncs, for disks that take no time. Returns `None` if it has no syncs.
-fn with_immediate_disks(file: &ScenarioFile) -> Option<ScenarioFile> {
-    let is_sync = |line: &String| line.split(' ').find(|word| !word.starts_with('@')) == Some("sync");
-    let mut simpler = file.clone();
-    simpler.schedule.as_mut()?.retain(|line| !is_sync(line));
-    simpler.disk.sync = Default::default();
-    (simpler.schedule != file.schedule).then_some(simpler)
-}
-
 fn report(failed: &Found, smallest: &Smallest) -> String {
     let check = &failed.reason.check;
     let verdict = if failed.reason.is_stall() { check.clone() } else { format!("violated {check}") };
@@ -258,7 +302,7 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
         format!("before     {}", shrunk::size(&failed.file, failed.steps)),
         format!("now        {}", shrunk::size(&smallest.file, smallest.steps)),
     ];
-    if smallest.schedule.as_ref().is_some_and(|(_, all_needed)| *all_needed) {
+    if smallest.is_minimal {
         lines.push("           without any one of these steps, the violation disappears".to_owned());
     }
     if let Some((prefix, cycle)) = smallest.lasso() {
@@ -270,18 +314,8 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
     lines.extend(smallest.notes.iter().cloned());
     lines.extend(smallest.aliases.iter().map(|aliases| format!("names      {aliases}")));
 
-    let nodes = smallest.file.nodes;
-    if let Some((recording, _)) = &smallest.schedule {
-        lines.extend(section("steps", &shrunk::story(recording, nodes), LINES_MAX));
-    } else if let Some((recording, explanation)) = &smallest.condensed {
-        let roles = if explanation.cycle.is_none() { ", and the last changes of roles" } else { "" };
-        lines.push(format!("steps      the faults, the first step of each kind{roles}"));
-        lines.extend(shrunk::story_of(&explanation.lines(recording), nodes));
-        if let Some(cycle) = explanation.lines_of_cycle(recording) {
-            lines.push(format!("cycle      {}", explanation.about_cycle()));
-            lines.extend(shrunk::story_of(&cycle, nodes));
-        }
-    } else if !smallest.timeline.is_empty() {
+    lines.extend(smallest.story.iter().cloned());
+    if !smallest.timeline.is_empty() {
         lines.extend(section("timeline", &smallest.timeline, TIMELINE_MAX));
     }
     lines.extend(shrunk::parts(&smallest.parts));

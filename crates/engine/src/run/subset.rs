@@ -13,55 +13,107 @@ use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted::{Script, ScriptedRun, play_with};
 use splitbrain_core::compact::{CompactSort, Lookup};
-use splitbrain_core::node::{Choices, Nanos, NodeId};
+use splitbrain_core::node::{Choices, Nanos, NodeId, RequestId};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// The origin of a message: the step in which it was sent, and its number among the messages of this kind on this link
-/// in that step.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+/// The number of the latest messages and timers among which one may take the place of another.
+const LOOK_BACK: usize = 500;
+
+/// Where a message or a timer comes from.
+#[derive(Clone, Copy, Debug)]
 struct Origin {
-    /// The index of the line plus 1. Messages from the start of the nodes have 0.
+    /// The index of the line plus 1. The start of the nodes has 0.
+    step: usize,
+    /// The number of those of the same kind and link that this step has made before.
+    earlier: usize,
+}
+
+/// A message that was sent, or a timer with a value in its name, such as `doubt(t1.3)`, that was set.
+#[derive(Clone, Debug)]
+struct Made {
     step: usize,
     from: NodeId,
     to: NodeId,
-    kind: String,
-    number: u64,
+    /// A timer has its whole name as its kind, and the number 0.
+    name: MessageName,
+    is_used: bool,
 }
 
-/// The origins of all messages that were sent so far.
+impl Made {
+    /// Returns whether it could take the place of the message or the timer that a line names.
+    fn is_like(&self, what: &ScheduleStep<AnyOp>) -> bool {
+        match what {
+            ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
+                self.name.number > 0 && (self.from, self.to) == (*from, *to) && self.name.kind == name.kind
+            }
+            ScheduleStep::Fire(node, timer) => {
+                self.name.number == 0 && self.to == *node && kind_of_timer(&self.name.kind) == kind_of_timer(timer)
+            }
+            _ => false,
+        }
+    }
+}
+
+fn kind_of_timer(name: &str) -> &str {
+    name.split(|c: char| !c.is_alphanumeric()).next().unwrap_or(name)
+}
+
+/// All that the steps so far have made, in their order.
 #[derive(Clone, Debug, Default)]
 pub(in crate::run) struct Origins {
     step: usize,
-    in_step: BTreeMap<(NodeId, NodeId, String), u64>,
-    names: BTreeMap<Origin, MessageName>,
-    /// For each timer with a value in its name, such as `doubt(t1.3)`, the steps that have set it.
-    set_in: Lookup<(NodeId, String), Vec<Origin>>,
-    timers: Lookup<Origin, String>,
+    made: Vec<Made>,
 }
 
 impl Origins {
     pub fn begin_step(&mut self, step: usize) {
         self.step = step;
-        self.in_step.clear();
     }
 
     pub fn sent(&mut self, from: NodeId, to: NodeId, name: &MessageName) {
-        let number = self.in_step.entry((from, to, name.kind.clone())).or_default();
-        *number += 1;
-        let origin = Origin { step: self.step, from, to, kind: name.kind.clone(), number: *number };
-        self.names.insert(origin, name.clone());
+        self.made.push(Made { step: self.step, from, to, name: name.clone(), is_used: false });
     }
 
     pub fn set(&mut self, node: NodeId, timer: &str) {
-        let Some((kind, _)) = timer.split_once(|c: char| !c.is_alphanumeric()) else { return };
-        let kind = format!("timer {kind}");
-        let number = self.in_step.entry((node, node, kind.clone())).or_default();
-        *number += 1;
-        let origin = Origin { step: self.step, from: node, to: node, kind, number: *number };
-        self.set_in.entry((node, timer.to_owned())).or_default().push(origin.clone());
-        self.timers.insert(origin, timer.to_owned());
+        if kind_of_timer(timer) != timer {
+            self.sent(node, node, &MessageName { kind: timer.to_owned(), number: 0 });
+        }
     }
+
+    /// Returns the origin of what has this index, and is named by `what`.
+    fn origin_of(&self, index: usize, what: &ScheduleStep<AnyOp>) -> Origin {
+        let step = self.made[index].step;
+        let same_step = self.made[..index].iter().rev().take_while(|made| made.step == step);
+        Origin { step, earlier: same_step.filter(|made| made.is_like(what)).count() }
+    }
+
+    /// Returns the present name of what a line names. If that was not made, and the run `is_loose`, returns the name of
+    /// the latest one like it that an earlier step has made and no step has used.
+    fn find(&mut self, origin: Origin, what: &ScheduleStep<AnyOp>, is_loose: bool) -> Option<MessageName> {
+        let first = self.made.partition_point(|made| made.step < origin.step);
+        let (before, rest) = self.made.split_at_mut(first);
+        let same_step = rest.iter_mut().take_while(|made| made.step == origin.step);
+
+        let found = match same_step.filter(|made| made.is_like(what)).nth(origin.earlier) {
+            None if is_loose => {
+                before.iter_mut().rev().take(LOOK_BACK).find(|made| !made.is_used && made.is_like(what))
+            }
+            found => found,
+        }?;
+        found.is_used = true;
+        Some(found.name.clone())
+    }
+}
+
+/// How a part of a schedule is played.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Playing {
+    /// Whether to record a trace.
+    pub record: bool,
+    /// Whether a step whose message was never sent delivers an earlier one of the same kind instead. Shorter runs then
+    /// become possible, but their steps are no longer those of the whole run.
+    pub is_loose: bool,
 }
 
 /// A step with the choices that it makes.
@@ -97,19 +149,21 @@ impl AnySteps {
             origins = run.transport.origins.take().unwrap_or_default();
             played
         });
-        let message = |(origin, name): (Origin, MessageName)| ((origin.from, origin.to, name), origin);
-        let messages: Lookup<_, _> = origins.names.into_iter().map(message).collect();
+        let mut by_name: Lookup<(NodeId, NodeId, &MessageName), Vec<usize>> = Lookup::new();
+        for (index, made) in origins.made.iter().enumerate() {
+            by_name.entry((made.from, made.to, &made.name)).or_default().push(index);
+        }
         for unit in &mut steps.units {
-            unit.origin = match &steps.script.lines[unit.line].what {
-                ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
-                    messages.get(&(*from, *to, name.clone())).cloned()
-                }
-                ScheduleStep::Fire(node, timer) => {
-                    let set = origins.set_in.get(&(*node, timer.clone())).map_or(&[][..], Vec::as_slice);
-                    set.iter().rfind(|origin| origin.step <= unit.line).cloned()
-                }
-                _ => None,
+            let what = &steps.script.lines[unit.line].what;
+            let (from, to, name) = match what {
+                ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => (from, to, name.clone()),
+                ScheduleStep::Fire(node, timer) => (node, node, MessageName { kind: timer.clone(), number: 0 }),
+                _ => continue,
             };
+            // A timer can be set several times.
+            let indexes = by_name.get(&(*from, *to, &name)).map_or(&[][..], Vec::as_slice);
+            let earlier = indexes.partition_point(|index| origins.made[*index].step <= unit.line);
+            unit.origin = indexes[..earlier].last().map(|index| origins.origin_of(*index, what));
         }
         steps.keeps_time = reads_clock;
         steps
@@ -120,10 +174,36 @@ impl AnySteps {
         self.units.len()
     }
 
+    /// Returns, for each step, the one without which it is impossible: the step that has sent its message, set its
+    /// timer or begun its operation.
+    pub fn causes(&self) -> Vec<Option<usize>> {
+        let mut first_steps: Lookup<RequestId, usize> = Lookup::new();
+        let cause = |(index, unit): (usize, &Unit)| match self.script.lines[unit.line].what.request() {
+            Some(request) => Some(*first_steps.entry(request).or_insert(index)).filter(|first| *first != index),
+            None => {
+                let line = unit.origin?.step.checked_sub(1)?;
+                self.units.binary_search_by_key(&line, |unit| unit.line).ok()
+            }
+        };
+        self.units.iter().enumerate().map(cause).collect()
+    }
+
+    /// Returns the request of a client to which a step refers.
+    pub fn request_of(&self, step: usize) -> Option<RequestId> {
+        self.script.lines[self.units[step].line].what.request()
+    }
+
     /// Returns groups of steps that belong together, with the largest group first.
     pub fn groups(&self) -> Vec<Vec<usize>> {
         let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        let mut delivered = Lookup::new();
         for (index, unit) in self.units.iter().enumerate() {
+            if let ScheduleStep::Deliver(from, to, name) = &self.script.lines[unit.line].what
+                && *delivered.entry((from, to, name)).or_insert(index) != index
+            {
+                groups.entry("all duplicates".to_owned()).or_default().push(index);
+            }
+
             let names = match &self.script.lines[unit.line].what {
                 ScheduleStep::Fire(node, timer) => vec![timer.clone(), format!("{node} {timer}")],
                 ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
@@ -144,9 +224,9 @@ impl AnySteps {
     }
 
     /// Returns the outcome, and the indexes of the steps that took place.
-    pub fn play(&self, kept: &[usize], record: bool, blueprint: Blueprint) -> (AnyOutcome, Vec<usize>) {
+    pub fn play(&self, kept: &[usize], playing: Playing, blueprint: Blueprint) -> (AnyOutcome, Vec<usize>) {
         let mut steps = Vec::with_capacity(kept.len());
-        let outcome = play_with(&self.script, record, blueprint, &mut |run| {
+        let outcome = play_with(&self.script, playing.record, blueprint, &mut |run| {
             run.transport.origins = Some(Origins::default());
             run.transport.timers_are_free = !self.keeps_time;
             let ahead = &self.script.lines[..self.script.choices_ahead()];
@@ -159,7 +239,7 @@ impl AnySteps {
                 if run.cluster.judge.violation.is_some() {
                     break;
                 }
-                if self.play_unit(&self.units[*index], run) {
+                if self.play_unit(&self.units[*index], playing.is_loose, run) {
                     steps.push(*index);
                 }
             }
@@ -169,7 +249,7 @@ impl AnySteps {
     }
 
     /// Plays a step. Returns whether it was possible.
-    fn play_unit(&self, unit: &Unit, run: &mut ScriptedRun) -> bool {
+    fn play_unit(&self, unit: &Unit, is_loose: bool, run: &mut ScriptedRun) -> bool {
         if let Some(origins) = &mut run.transport.origins {
             origins.begin_step(unit.line + 1);
         }
@@ -178,17 +258,13 @@ impl AnySteps {
         }
         choose(&self.script.lines[unit.choices.clone()], &mut run.cluster);
         let what = &self.script.lines[unit.line].what;
-        let renamed = match (what, &unit.origin, &run.transport.origins) {
-            (ScheduleStep::Deliver(from, to, _), Some(origin), Some(origins)) => {
-                origins.names.get(origin).map(|name| ScheduleStep::Deliver(*from, *to, name.clone()))
+        let found = unit.origin.zip(run.transport.origins.as_mut()).map(|(at, all)| all.find(at, what, is_loose));
+        let renamed = match (what, found) {
+            (ScheduleStep::Deliver(from, to, _), Some(name)) => {
+                name.map(|name| ScheduleStep::Deliver(*from, *to, name))
             }
-            (ScheduleStep::Drop(from, to, _), Some(origin), Some(origins)) => {
-                origins.names.get(origin).map(|name| ScheduleStep::Drop(*from, *to, name.clone()))
-            }
-            (ScheduleStep::Fire(node, timer), Some(origin), Some(origins)) => {
-                let timer = origins.timers.get(origin).unwrap_or(timer);
-                Some(ScheduleStep::Fire(*node, timer.clone()))
-            }
+            (ScheduleStep::Drop(from, to, _), Some(name)) => name.map(|name| ScheduleStep::Drop(*from, *to, name)),
+            (ScheduleStep::Fire(node, _), Some(Some(name))) => Some(ScheduleStep::Fire(*node, name.kind)),
             // The sync may cover fewer records now.
             (ScheduleStep::Sync(node, _, lie), ..) => Some(ScheduleStep::Sync(*node, None, *lie)),
             _ => return run.play_step(what).is_ok(),

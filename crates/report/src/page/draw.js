@@ -294,6 +294,8 @@ function drawSteps(pen) {
     context.beginPath();
     context.arc(diagram.x(diagram.places[at]), lane.node(run.steps[at].node), 8, 0, 7);
     context.stroke();
+    context.fillStyle = colour("bad");
+    if (run.told.get(at)?.mistakes.length > 0) context.fill();
   }
 }
 

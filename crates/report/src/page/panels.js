@@ -63,6 +63,7 @@ function showLegend(diagram) {
   };
   const rest = diagram.run.nodes > 0 ? [["lost message", "lost"], ["cut off", "cut"], ["fact ◆", "leader"]] : [];
   if (diagram.run.why.length > 0) rest.push(["explains the failure ○", "bad"]);
+  if ([...diagram.run.told.values()].some((told) => told.mistakes.length > 0)) rest.push(["mistake ●", "bad"]);
   if (diagram.run.moments) rest.push(["operation may take effect ❘", "text"]);
   byId("legend").replaceChildren(...colours.concat(rest).map(entry));
 }
@@ -76,11 +77,14 @@ function showStory(run, select) {
   const line = (at) => {
     const [begin, ...rest] = run.rowsOf(at);
     const item = element("li", "", begin.kind === "crash" ? "violation" : "");
-    const link = element("a", shortened(`${nameOf(begin.node)} ${begin.text}`.trim()));
+    const told = run.told.get(at);
+    const link = element("a", shortened(`${nameOf(begin.node)} ${told?.event ?? begin.text}`.trim()));
     link.tabIndex = 0;
     item.append(element("span", String(begin.step), "when"), link);
-    const effects = rest.filter((row) => ["fact", "change"].includes(row.kind)).map((row) => row.text);
+    const effects = told?.changes ?? rest.filter((row) => ["fact", "change"].includes(row.kind)).map((row) => row.text);
     if (effects.length > 0) item.append(element("small", shortened(effects.join("; "))));
+    item.append(...(told?.mistakes ?? []).map((bug) => element("small", `Mistake: ${bug}`, "mistake")));
+    if (told?.correction) item.append(element("small", `Instead, ${told.correction}`, "correction"));
     link.addEventListener("click", () => select(at));
     link.addEventListener("keydown", (event) => event.key === "Enter" && select(at));
     item.dataset.at = at;

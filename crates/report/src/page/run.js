@@ -39,6 +39,8 @@ class Run {
     }
     drawn.forEach(([line, { node, text }]) => this.addRole(Number(node.slice(1)), text, stepBefore(line)));
     this.why = [];
+    /** The words for those steps, with their mistakes. */
+    this.told = new Map();
     this.linkSteps();
     if (data.why) this.explain(data);
   }
@@ -52,6 +54,7 @@ class Run {
   explain(data) {
     this.isExplained = true;
     this.why = [...new Set(data.why.map((line) => this.rows.stepOf[line]))];
+    this.told = new Map((data.told ?? []).map((told) => [this.rows.stepOf[told.line], told]).reverse());
     data.moments.forEach(([request, after]) => this.addMoment(request, after));
     data.conflicting.forEach((request) => { this.operations.get(request).isConflicting = true; });
   }

@@ -63,7 +63,7 @@ impl Session {
             }
             PageRequest::Explain { branch } => {
                 let Recorded { ready, finished, .. } = branches.record(branch)?;
-                explanation(&**ready, self.seed, finished)
+                explanation(&**ready, self.seed, finished, self.entry.bugs)
             }
             PageRequest::Intervene { branch, now, words } => {
                 fork(branches.intervene_in_words(branch, Nanos(now), &words)?)

@@ -3,7 +3,8 @@
 use crate::causes::story;
 use crate::check::words;
 use crate::shrunk;
-use crate::why::{BUDGET, Explanation};
+use crate::told::{Teller, ToldStep, described};
+use crate::why::{BUDGET, Why};
 use serde_json::{Map, Value, json};
 use splitbrain_consistency::format::{Format, promised, read};
 use splitbrain_consistency::history::{End, History, Kind, Operation};
@@ -11,7 +12,7 @@ use splitbrain_consistency::linearizable::moments::moments;
 use splitbrain_consistency::linearizable::translate::{Model, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict};
 use splitbrain_consistency::transactions::is_transactional;
-use splitbrain_core::node::SortedMap;
+use splitbrain_core::node::{PlantedBug, SortedMap};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_engine::transcript::row::{self, number};
@@ -36,13 +37,25 @@ pub fn of_run(about: &Value, recording: &Recording, history: &[String]) -> Value
     shown
 }
 
-/// Explains a recorded run for the page. The same steps explain its failure as in `trace --why`.
-pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
-    let why = match Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) {
-        Some(explanation) => [explanation.steps, explanation.cycle.unwrap_or_default()].concat(),
-        None => finished.recording.as_ref().map(story).unwrap_or_default(),
+/// Explains a recorded run for the page, with the same steps and words as `trace --why`. `bugs` describes the planted
+/// bugs.
+pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, bugs: &[PlantedBug]) -> Value {
+    let Some(recording) = &finished.recording else { return explained(&[], &finished.history) };
+    let Some(why) = Why::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) else {
+        return explained(&story(recording), &finished.history);
     };
-    explained(&why, &finished.history)
+
+    let steps: Vec<usize> = why.explanation.all_steps().collect();
+    let teller = Teller::of(recording, why.correction.as_ref());
+    let tell = |line: &usize| {
+        let ToldStep { line, event, changes, mistakes, correction, .. } = teller.step(*line);
+        let mistakes: Vec<String> = mistakes.iter().map(|bug| described(bug, bugs)).collect();
+        json!({ "line": line, "event": event, "changes": changes, "mistakes": mistakes, "correction": correction })
+    };
+
+    let mut shown = explained(&steps, &finished.history);
+    shown["told"] = steps.iter().map(tell).collect();
+    shown
 }
 
 /// Describes a run for the heading of the page.

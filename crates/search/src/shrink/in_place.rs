@@ -14,6 +14,8 @@ use std::sync::atomic::AtomicBool;
 pub struct Needed {
     /// The trace of these steps alone.
     pub alone: Recording,
+    /// The same without the planted bugs, if the violation needs any.
+    pub correct: Option<Recording>,
     /// For each step, the index of its first line in the trace of the whole run, and in `alone`.
     pub lines: Vec<(usize, usize)>,
 }
@@ -44,6 +46,14 @@ impl Replay for Pinned<'_> {
 
     fn fails_without_bugs(&self, kept: &[usize]) -> bool {
         self.replay.fails_without_bugs(kept)
+    }
+
+    fn causes(&self) -> Vec<Option<usize>> {
+        self.replay.causes()
+    }
+
+    fn request_of(&self, step: usize) -> Option<RequestId> {
+        self.replay.request_of(step)
     }
 }
 
@@ -81,7 +91,9 @@ pub fn needed_steps(
 
     let alone = replay.play(&remaining.steps, true).recording?;
     let in_whole = remaining.steps.iter().filter_map(|step| lines.get(*step).copied());
-    Some(Needed { lines: in_whole.zip(lines_of_steps(&alone, ready.scenario().file.nodes)).collect(), alone })
+    let lines = in_whole.zip(lines_of_steps(&alone, ready.scenario().file.nodes)).collect();
+    let correct = replay.play_without_bugs(&remaining.steps, true).and_then(|played| played.recording);
+    Some(Needed { alone, correct, lines })
 }
 
 /// Returns the requests or the nodes that a text names.

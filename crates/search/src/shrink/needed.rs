@@ -1,8 +1,11 @@
 //! Shows that a simplified scenario needs each of its parts.
 
-use crate::shrink::settings::{Failure, Load, other_seeds, same_failures};
+use crate::shrink::settings::{Failure, Load, same_failures};
 use splitbrain_engine::config::NetworkConfig;
 use splitbrain_scenario::ScenarioFile;
+
+/// The number of steps that the runs for all parts may take.
+const BUDGET: u64 = 2_000_000;
 
 /// A part of a scenario, and what happens without it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,12 +19,12 @@ pub struct Part {
 }
 
 /// Removes each part on its own and runs the rest from several seeds. A part without which no valid scenario remains is
-/// left out.
+/// left out, and so is one whose runs are too long.
 pub fn parts(load: &Load, failure: &Failure) -> Vec<Part> {
-    let seeds = other_seeds(failure);
+    let mut budget = BUDGET;
     let part = |(name, file): (String, ScenarioFile)| {
-        let failed = same_failures(load, &file, failure, seeds)?;
-        Some(Part { name, tried: seeds, failed })
+        let (tried, failed) = same_failures(load, &file, failure, &mut budget)?;
+        Some(Part { name, tried, failed })
     };
     without_each(&failure.file, !failure.kind().varies_config).into_iter().filter_map(part).collect()
 }

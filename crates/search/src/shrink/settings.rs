@@ -1,14 +1,14 @@
-//! The first phase: simplifies the scenario.
+//! Simplifies the scenario of a run from a seed.
 
 use crate::shrink::Reason;
+use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_faults, variants};
 use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::config::NetworkConfig;
-use splitbrain_engine::faults::declared::{Crash, Fault, Kind, RestartDisk};
-use splitbrain_engine::observe::summary::BEYOND_BUDGET;
+use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::observe::summary::{BEYOND_BUDGET, Summary};
 use splitbrain_scenario::{NodeKind, Runnable, ScenarioFile, Seed};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// Prepares a scenario. Returns `None` if it is invalid, for example because a fault names a removed node.
 pub type Load<'l> = dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>> + Sync + 'l;
@@ -33,8 +33,11 @@ pub struct Failure {
 impl Failure {
     /// Runs the scenario from `seed`. Returns `None` if it does not fail.
     fn of(file: &ScenarioFile, seed: u64, ready: &dyn Runnable) -> Option<Self> {
-        let summary = ready.run(seed, false).summary;
-        let (reason, evidence) = Reason::of(&summary, &file.expect)?;
+        Failure::in_summary(file, seed, ready, &ready.run(seed, false).summary)
+    }
+
+    fn in_summary(file: &ScenarioFile, seed: u64, ready: &dyn Runnable, summary: &Summary) -> Option<Self> {
+        let (reason, evidence) = Reason::of(summary, &file.expect)?;
         let seed = file.schedule.is_none().then_some(Seed(seed));
         let file = ScenarioFile { seed, seeds: None, ..file.clone() };
         Some(Failure {
@@ -58,7 +61,20 @@ impl Failure {
 }
 
 /// The maximum number of steps that the other seeds of one change may take together, once the old seed no longer fails.
-const OTHER_STEPS: u64 = 150_000;
+const OTHER_STEPS: u64 = 40_000;
+/// The number of steps after which the scenario is simplified no further.
+const SETTINGS_STEPS: u64 = 2_500_000;
+/// However long a failure is, that budget lasts for so many runs like it.
+const RUNS_MIN: u64 = 8;
+/// The number of steps after which a search for fresh starts ends.
+const FRESH_STEPS: u64 = 150_000;
+/// That search ends a run after so many events for each step of the shortest failure, and so many more.
+const EVENTS_PER_STEP: u64 = 3;
+const EVENTS_AT_START: u64 = 500;
+/// The maximum number of fresh starts that one search returns.
+const FRESH_STARTS_MAX: usize = 2;
+/// Fewer seeds say nothing about whether a part is needed.
+const PART_SEEDS_MIN: u64 = 8;
 /// The maximum number of steps of the failures that are tried as schedules.
 const ALTERNATIVE_STEPS: u64 = 10_000;
 /// The maximum number of faults at fixed times that are easier to understand than a single fault that reacts to events.
@@ -79,27 +95,46 @@ pub fn shrink_settings(
     interrupted: &AtomicBool,
     mut progress: impl FnMut(&Failure),
 ) -> Failure {
-    let needs_bugs = !fails_without_bugs(load, &failure);
-    let mut best = failure;
-    for _ in 0..ROUNDS {
-        let before = best.file.clone();
-        for change in CHANGES {
-            // Each simplification can make others possible.
-            while !interrupted.load(Ordering::Relaxed) {
-                let simpler: Vec<_> = change(&best).into_iter().filter(|file| *file != best.file).collect();
-                let seeds = other_seeds(&best) / simpler.len().max(1) as u64;
-                let Some(found) = simpler.iter().find_map(|file| fails(load, file, &best, (seeds, needs_bugs))) else {
-                    break;
-                };
-                best = found;
-                progress(&best);
-            }
-        }
-        if best.file == before {
-            break;
-        }
-    }
-    best
+    let budget = Budget { in_all: SETTINGS_STEPS + RUNS_MIN * failure.steps, for_seeds: OTHER_STEPS };
+    Attempts::new(load, &failure, budget, interrupted).simplify(failure, &CHANGES, &mut progress)
+}
+
+/// Looks briefly for simpler runs that fail in the same way. `needed` has the keys of `config` that the schedule of
+/// this one needs, and `patience` multiplies the budget.
+pub(super) fn fresh_starts(
+    load: &Load,
+    (failure, needed): (&Failure, Option<&ScenarioFile>),
+    patience: u64,
+    interrupted: &AtomicBool,
+    progress: &mut dyn FnMut(&Failure),
+) -> Vec<Failure> {
+    // Only shorter runs are of interest, and one that passes would go on far longer. But some checks need the end.
+    let steps = AtomicU64::new(failure.steps);
+    let cut_off = |file: &ScenarioFile| {
+        let mut file = file.clone();
+        file.run.events = file.run.events.min(EVENTS_PER_STEP * steps.load(Ordering::Relaxed) + EVENTS_AT_START);
+        load(&file)
+    };
+    let may_cut_off =
+        first_failure(&cut_off, &failure.file, failure.seed()).is_some_and(|it| it.reason == failure.reason);
+    let load: &Load = if may_cut_off { &cut_off } else { load };
+
+    let budget = Budget { in_all: patience * FRESH_STEPS, for_seeds: patience * OTHER_STEPS / 2 };
+    let mut attempts = Attempts::new(load, failure, budget, interrupted);
+    let plainer =
+        variants(failure, needed, |file, needed| file.config.retain(|key, _| needed.config.contains_key(key)));
+    let start = attempts.first_failing(plainer, failure).unwrap_or_else(|| failure.clone());
+
+    steps.store(start.steps, Ordering::Relaxed);
+    let simple = attempts.simplify(start, &CHANGES_BEFORE_SCHEDULES, &mut |found| {
+        steps.store(found.steps, Ordering::Relaxed);
+        progress(found);
+    });
+
+    let mut starts = alternatives(load, simple);
+    starts.retain(|start| start.steps < failure.steps || start.file.config != failure.file.config);
+    starts.truncate(FRESH_STARTS_MAX);
+    starts
 }
 
 /// Replaces faults that depend on chance or react to events by what they have done in this run: faults at fixed times,
@@ -109,10 +144,11 @@ pub fn freeze_faults(load: &Load, failure: Failure, interrupted: &AtomicBool) ->
     let recorded = load(&failure.file).and_then(|ready| ready.run(failure.seed(), true).recording);
     let Some(recording) = recorded else { return failure };
     let file = ScenarioFile { faults: recording.faults, ..failure.file.clone() };
-    let Some(mut frozen) = fails(load, &file, &failure, (0, needs_bugs)) else { return failure };
-    while !interrupted.load(Ordering::Relaxed) {
-        let simpler = fewer_faults(&frozen).into_iter().filter(|file| *file != frozen.file);
-        let Some(found) = simpler.into_iter().find_map(|file| fails(load, &file, &frozen, (0, needs_bugs))) else {
+    let Some(mut frozen) = fails(load, &file, &failure, needs_bugs) else { return failure };
+    let mut attempts = (0..SETTINGS_STEPS / frozen.steps.max(1)).take_while(|_| !interrupted.load(Ordering::Relaxed));
+    loop {
+        let simpler = fewer_faults(&frozen).into_iter().filter(|file| *file != frozen.file).zip(&mut attempts);
+        let Some(found) = simpler.into_iter().find_map(|(file, _)| fails(load, &file, &frozen, needs_bugs)) else {
             break;
         };
         frozen = found;
@@ -121,17 +157,88 @@ pub fn freeze_faults(load: &Load, failure: Failure, interrupted: &AtomicBool) ->
     if frozen.file.faults.len() <= few { frozen } else { failure }
 }
 
-/// Returns the failure of a changed scenario, first from the same seed, then from `others`. If it `needs_bugs`, the
-/// planted bugs must still be the cause. For example, two nodes stall without them if one fails.
-fn fails(load: &Load, file: &ScenarioFile, before: &Failure, (others, needs_bugs): (u64, bool)) -> Option<Failure> {
-    let ready = load(file)?;
-    let run = |seed| {
-        let found = Failure::of(file, seed, ready.as_ref());
+/// Numbers of steps.
+#[derive(Clone, Copy)]
+struct Budget {
+    /// What further attempts may run.
+    in_all: u64,
+    /// What the other seeds of one change may take together.
+    for_seeds: u64,
+}
+
+/// Tries simpler scenarios within a budget.
+struct Attempts<'a> {
+    load: &'a Load<'a>,
+    needs_bugs: bool,
+    budget: Budget,
+    interrupted: &'a AtomicBool,
+    rejected: Vec<ScenarioFile>,
+}
+
+impl<'a> Attempts<'a> {
+    fn new(load: &'a Load<'a>, failure: &Failure, budget: Budget, interrupted: &'a AtomicBool) -> Self {
+        Attempts { load, needs_bugs: !fails_without_bugs(load, failure), budget, interrupted, rejected: Vec::new() }
+    }
+
+    fn simplify(&mut self, mut best: Failure, changes: &[Change], progress: &mut dyn FnMut(&Failure)) -> Failure {
+        for _ in 0..ROUNDS {
+            let before = best.file.clone();
+            for change in changes {
+                // Each simplification can make others possible.
+                while let Some(found) = self.first_failing(change(&best), &best) {
+                    best = found;
+                    progress(&best);
+                }
+            }
+            if best.file == before {
+                break;
+            }
+        }
+        best
+    }
+
+    fn first_failing(&mut self, mut files: Vec<ScenarioFile>, before: &Failure) -> Option<Failure> {
+        files.retain(|file| *file != before.file && !self.rejected.contains(file));
+        let shares = files.len() as u64;
+        files.into_iter().find_map(|file| {
+            let may_go_on = self.budget.in_all > 0 && !self.interrupted.load(Ordering::Relaxed);
+            let found = may_go_on.then(|| self.attempt(&file, before, shares))?;
+            self.rejected.extend(found.is_none().then_some(file));
+            found
+        })
+    }
+
+    /// Runs a scenario from the old seed, and then from its share of the other seeds.
+    fn attempt(&mut self, file: &ScenarioFile, before: &Failure, shares: u64) -> Option<Failure> {
+        let (load, needs_bugs, ready) = (self.load, self.needs_bugs, (self.load)(file)?);
+        let is_same = |found: &Failure| is_same_failure(load, found, before, needs_bugs);
+
+        // A run that passes goes on to its end, so it can cost far more than the failure.
+        let summary = ready.run(before.seed(), false).summary;
+        let (cost, mut runs) = (summary.last_step(), 1);
+        let found = Failure::in_summary(file, before.seed(), &*ready, &summary).filter(is_same).or_else(|| {
+            let seeds = seeds_within(before, self.budget.for_seeds, cost) / shares;
+            let found =
+                (0..seeds).into_par_iter().find_map_first(|seed| Failure::of(file, seed, &*ready).filter(is_same));
+            runs += found.as_ref().map_or(seeds, |found| found.seed() + 1);
+            found
+        });
+        self.budget.in_all = self.budget.in_all.saturating_sub(cost * runs);
         found
-            .filter(|found| found.reason == before.reason && !(needs_bugs && fails_without_bugs(load, found)))
-            .filter(|found| !exceeds_disk_budget(load, found) || exceeds_disk_budget(load, before))
-    };
-    run(before.seed()).or_else(|| (0..others).into_par_iter().find_map_first(run))
+    }
+}
+
+/// Returns the failure of a changed scenario from the same seed, if it is still the same one.
+pub(super) fn fails(load: &Load, file: &ScenarioFile, before: &Failure, needs_bugs: bool) -> Option<Failure> {
+    first_failure(load, file, before.seed()).filter(|found| is_same_failure(load, found, before, needs_bugs))
+}
+
+/// If a failure `needs_bugs`, the planted bugs must still be the cause. For example, two nodes stall without them if
+/// one fails.
+fn is_same_failure(load: &Load, found: &Failure, before: &Failure, needs_bugs: bool) -> bool {
+    found.reason == before.reason
+        && !(needs_bugs && fails_without_bugs(load, found))
+        && (!exceeds_disk_budget(load, found) || exceeds_disk_budget(load, before))
 }
 
 /// Returns whether the run damages more disks than the protocol tolerates, which makes any protocol fail. With fewer
@@ -145,26 +252,36 @@ fn exceeds_disk_budget(load: &Load, failure: &Failure) -> bool {
 }
 
 /// Returns whether the run fails for the same reason without its planted bugs.
-fn fails_without_bugs(load: &Load, failure: &Failure) -> bool {
+pub(super) fn fails_without_bugs(load: &Load, failure: &Failure) -> bool {
     let found = failure.file.without_bugs().and_then(|file| first_failure(load, &file, failure.seed()));
     found.is_some_and(|found| found.reason.check == failure.reason.check)
 }
 
-/// Returns how many of the first `seeds` seeds fail for the same reason with a changed scenario. Returns `None` if that
-/// is invalid.
-pub(super) fn same_failures(load: &Load, file: &ScenarioFile, before: &Failure, seeds: u64) -> Option<u64> {
-    let ready = load(file)?;
+/// Runs a changed scenario from several seeds. Returns their number, and that of those that fail for the same reason.
+/// Returns `None` if the scenario is invalid, or if that would take more steps than the `budget` has left.
+pub(super) fn same_failures(
+    load: &Load,
+    file: &ScenarioFile,
+    before: &Failure,
+    budget: &mut u64,
+) -> Option<(u64, u64)> {
+    let ready = load(file).filter(|_| *budget > 0)?;
+    let cost = ready.run(0, false).summary.last_step();
+    let seeds = seeds_within(before, OTHER_STEPS, cost).max(PART_SEEDS_MIN);
+
+    *budget = budget.saturating_sub(cost);
+    *budget = budget.checked_sub(seeds * cost)?;
     let fails = |seed: &u64| {
         let found = Failure::of(file, *seed, ready.as_ref());
         found.is_some_and(|found| found.reason == before.reason)
     };
-    Some((0..seeds).into_par_iter().filter(fails).count() as u64)
+    Some((seeds, (0..seeds).into_par_iter().filter(fails).count() as u64))
 }
 
-/// Returns how many seeds are tried for a changed scenario: fewer if its runs are long.
-pub(super) fn other_seeds(failure: &Failure) -> u64 {
+/// Returns how many seeds are tried for a changed scenario whose runs take so many steps.
+fn seeds_within(failure: &Failure, budget: u64, steps: u64) -> u64 {
     let [fewest, most] = failure.kind().shrinking_seeds;
-    (OTHER_STEPS / failure.steps.max(1)).clamp(fewest, most)
+    (budget / steps.max(1)).clamp(fewest, most)
 }
 
 /// Returns the failure and similar ones from other seeds, those with the fewest steps first. One that starts longer can
@@ -172,7 +289,10 @@ pub(super) fn other_seeds(failure: &Failure) -> u64 {
 pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let Some(ready) = load(&failure.file) else { return vec![failure] };
     let run = |seed| Failure::of(&failure.file, seed, ready.as_ref());
-    let others = (0..other_seeds(&failure)).into_par_iter().filter(|seed| *seed != failure.seed()).filter_map(run);
+    let others = (0..seeds_within(&failure, OTHER_STEPS, failure.steps))
+        .into_par_iter()
+        .filter(|seed| *seed != failure.seed())
+        .filter_map(run);
     let mut found: Vec<Failure> = others.filter(|found| found.reason == failure.reason).collect();
     let most = failure.kind().shrinking_alternatives;
     found.push(failure);
@@ -185,143 +305,4 @@ pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let count = found.iter().take(most).map(short).take_while(|short| *short).count();
     found.truncate(count.max(1));
     found
-}
-
-/// Returns simpler variants of the scenario, the simplest first.
-type Change = fn(&Failure) -> Vec<ScenarioFile>;
-
-const CHANGES: [Change; 12] = [
-    shorter,
-    fewer_faults,
-    fewer_operations,
-    fewer_clients,
-    fewer_nodes,
-    fewer_keys,
-    network,
-    disk,
-    config,
-    fewer_differences,
-    fewer_changed_draws,
-    shorter,
-];
-
-fn variants<T>(
-    failure: &Failure,
-    values: impl IntoIterator<Item = T>,
-    set: impl Fn(&mut ScenarioFile, T),
-) -> Vec<ScenarioFile> {
-    let variant = |value| {
-        let mut file = failure.file.clone();
-        set(&mut file, value);
-        file
-    };
-    values.into_iter().map(variant).collect()
-}
-
-/// Ends the run right after the failure, or makes it shorter.
-fn shorter(failure: &Failure) -> Vec<ScenarioFile> {
-    const MILLISECOND: u64 = 1_000_000;
-    let length = failure.file.run.length;
-    let after = Nanos((failure.time.0 / MILLISECOND + 1) * MILLISECOND);
-    let half = Nanos(length.0 / 2 / MILLISECOND * MILLISECOND);
-    let shorter = [half, after].into_iter().filter(|new| *new < length && *new > Nanos::ZERO);
-    variants(failure, shorter, |file, length| {
-        file.run.length = length;
-        file.run.after_faults = None;
-        file.run.redraw.retain(|redraw| redraw.from < length);
-    })
-}
-
-/// Removes all faults, half of them, or one.
-fn fewer_faults(failure: &Failure) -> Vec<ScenarioFile> {
-    let count = failure.file.faults.len();
-    let halves = [0..count, count / 2..count, 0..count / 2].into_iter().filter(|half| !half.is_empty());
-    variants(failure, halves.chain((0..count).map(|one| one..one + 1)), |file, removed| {
-        file.faults.drain(removed);
-    })
-}
-
-fn fewer_operations(failure: &Failure) -> Vec<ScenarioFile> {
-    let now = failure.file.workload.operations;
-    // Each operation takes a step, so a higher limit changes nothing.
-    let fewer = [0, 1, 2, 3, 5, 10, 20, now.min(failure.steps) / 2].into_iter().filter(|fewer| *fewer < now);
-    variants(failure, fewer, |file, operations| file.workload.operations = operations)
-}
-
-fn fewer_clients(failure: &Failure) -> Vec<ScenarioFile> {
-    variants(failure, 1..failure.file.workload.clients, |file, clients| {
-        file.workload.clients = clients;
-        file.workload.bound = file.workload.bound.min(clients);
-    })
-}
-
-fn fewer_nodes(failure: &Failure) -> Vec<ScenarioFile> {
-    variants(failure, 2..failure.file.nodes.min(12), |file, nodes| file.nodes = nodes)
-}
-
-/// Removes keys, and kinds of operations.
-fn fewer_keys(failure: &Failure) -> Vec<ScenarioFile> {
-    let mut all = variants(failure, 1..failure.file.workload.keys.min(3), |file, keys| file.workload.keys = keys);
-    all.extend(variants(failure, failure.file.workload.mix.keys(), |file, kind| {
-        file.workload.mix.remove(kind);
-    }));
-    all
-}
-
-fn fewer_changed_draws(failure: &Failure) -> Vec<ScenarioFile> {
-    let mut all = variants(failure, [()], |file, ()| {
-        file.run.redraw.clear();
-        file.run.draws.clear();
-    });
-    all.extend(variants(failure, 0..failure.file.run.draws.len(), |file, draw| {
-        file.run.draws.remove(draw);
-    }));
-    all
-}
-
-fn network(failure: &Failure) -> Vec<ScenarioFile> {
-    variants(failure, [()], |file, ()| file.network = NetworkConfig::default())
-}
-
-fn disk(failure: &Failure) -> Vec<ScenarioFile> {
-    let mut all = variants(failure, [()], |file, ()| file.disk = Default::default());
-    all.extend(variants(failure, [()], |file, ()| file.disk.sync = Default::default()));
-    all
-}
-
-/// Removes settings of the protocol, so that their defaults apply, and planted bugs.
-fn config(failure: &Failure) -> Vec<ScenarioFile> {
-    let settings = failure.file.config.keys().filter(|key| *key != "bugs" && failure.kind().varies_config);
-    let mut all = variants(failure, settings, |file, key| {
-        file.config.remove(key);
-    });
-    let bugs = failure.file.config.get("bugs").and_then(serde_json::Value::as_array).map_or(0, Vec::len);
-    all.extend(variants(failure, 0..if bugs > 1 { bugs } else { 0 }, |file, bug| {
-        if let Some(serde_json::Value::Array(bugs)) = file.config.get_mut("bugs") {
-            bugs.remove(bug);
-        }
-    }));
-    all
-}
-
-/// Removes the settings of single nodes, and what restarts change.
-fn fewer_differences(failure: &Failure) -> Vec<ScenarioFile> {
-    let mut all = variants(failure, failure.file.node_config.keys(), |file, node| {
-        file.node_config.remove(node);
-    });
-    for (node, keys) in &failure.file.node_config {
-        all.extend(variants(failure, keys.keys().filter(|_| keys.len() > 1), |file, key| {
-            file.node_config.entry(*node).or_default().remove(key);
-        }));
-    }
-    let simplifications: [fn(&mut Crash); 2] = [|crash| crash.disk = RestartDisk::Same, |crash| crash.config.clear()];
-    for simplify in simplifications {
-        all.extend(variants(failure, 0..failure.file.faults.len(), |file, place| {
-            if let Kind::Crash(crash) = &mut file.faults[place].kind {
-                simplify(crash);
-            }
-        }));
-    }
-    all.retain(|file| *file != failure.file);
-    all
 }

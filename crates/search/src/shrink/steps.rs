@@ -1,9 +1,13 @@
-//! The second phase: removes steps from a schedule.
+//! Removes steps from a schedule, from the violation backwards.
+//!
+//! Most steps have a *cause*: the step that has sent their message, or begun their operation. The others are *roots*,
+//! such as a timer or a crash. A root goes together with all its consequences, so the first attempts choose among few
+//! roots instead of many steps.
 
-use crate::shrink::requests::steps_of_requests;
+use crate::shrink::in_place::named;
 use rayon::prelude::*;
-use splitbrain_core::compact::CompactSort;
-use splitbrain_engine::observe::summary::Summary;
+use splitbrain_core::node::RequestId;
+use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::Replay;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -25,10 +29,16 @@ const BATCH_MAX: usize = 16;
 const WINDOW_MAX: usize = 18;
 
 /// The maximum number of steps for which pairs are tried too.
-const PAIRS_MAX: usize = 100;
+const PAIRS_MAX: usize = 60;
 
-/// The maximum number of parts that are tried one by one while a run is long.
-const PARTS_MAX: usize = 32;
+/// While a run is long, a group is worth an attempt only if it has more than one in so many steps.
+const LARGE_GROUP: usize = 8;
+
+/// The numbers of requests that are kept before and after those that a violation names.
+const MARGINS: [usize; 2] = [4, 64];
+
+/// What the start of the nodes costs in each attempt, in steps.
+pub(super) const START: u64 = 20;
 
 /// The number of steps that a brief search may play.
 const BRIEFLY: u64 = 300_000;
@@ -36,14 +46,23 @@ const BRIEFLY: u64 = 300_000;
 /// Says whether a run shows the failure.
 pub type Fails<'f> = dyn Fn(&Summary) -> bool + Sync + 'f;
 
-struct Shrinker<'s> {
+/// What a search may spend, in steps.
+#[derive(Clone, Copy)]
+pub(super) struct Budget {
+    /// The number of steps that further attempts may play.
+    pub steps: u64,
+    /// What each attempt costs besides its steps.
+    pub overhead: u64,
+}
+
+pub(super) struct Shrinker<'s> {
     replay: &'s dyn Replay,
     fails: &'s Fails<'s>,
     interrupted: &'s AtomicBool,
     progress: &'s mut dyn FnMut(usize),
+    causes: Vec<Option<usize>>,
     kept: Vec<usize>,
-    /// The number of steps that further attempts may play.
-    budget: u64,
+    budget: Budget,
 }
 
 /// Removes steps as long as `fails` accepts the run and the planted bugs remain its cause. Returns `None` if the whole
@@ -56,34 +75,62 @@ pub fn shrink_steps(
     interrupted: &AtomicBool,
     progress: &mut dyn FnMut(usize),
 ) -> Option<Remaining> {
-    let whole = replay.play(&(0..replay.count()).collect::<Vec<_>>(), false);
-    let kept = fails(&whole.summary).then_some(whole.steps)?;
-    let mut shrinker = Shrinker { replay, fails, interrupted, progress, kept, budget };
-
-    // While the run is long, attempts are slow, so only those that remove much are worth it.
-    let mut large = replay.groups();
-    large.retain(|group| group.len() * PARTS_MAX > replay.count());
-    if replay.fails_without_bugs(&shrinker.kept) && !shrinker.finds_need_for_bugs(&large) {
-        return None;
-    }
-    shrinker.remove_groups(&large);
-    shrinker.remove_requests(PARTS_MAX);
-    shrinker.remove_ranges(shrinker.kept.len().div_ceil(2));
-    // Each removal can make others possible.
-    while shrinker.remove_requests(usize::MAX)
-        || shrinker.remove_groups(&replay.groups())
-        || shrinker.remove_windows()
-        || shrinker.remove_pair()
-    {
-        shrinker.remove_ranges(1);
-    }
-
-    Some(Remaining { all_needed: !shrinker.is_stopped(), steps: shrinker.kept })
+    let budget = Budget { steps: budget, overhead: START };
+    let mut shrinker = Shrinker::start(replay, fails, budget, interrupted, progress)?;
+    shrinker.remove_most();
+    shrinker.remove_rest();
+    Some(shrinker.remaining())
 }
 
-impl Shrinker<'_> {
+impl<'s> Shrinker<'s> {
+    /// Returns `None` if the whole schedule does not repeat the failure.
+    pub fn start(
+        replay: &'s dyn Replay,
+        fails: &'s Fails<'s>,
+        budget: Budget,
+        interrupted: &'s AtomicBool,
+        progress: &'s mut dyn FnMut(usize),
+    ) -> Option<Self> {
+        let whole = replay.play(&(0..replay.count()).collect::<Vec<_>>(), false);
+        let kept = fails(&whole.summary).then_some(whole.steps)?;
+        let mut shrinker = Shrinker { replay, fails, interrupted, progress, causes: replay.causes(), kept, budget };
+
+        if replay.fails_without_bugs(&shrinker.kept) && !shrinker.finds_need_for_bugs() {
+            return None;
+        }
+        if let Ending::Violated(violation) = &whole.summary.ending {
+            shrinker.keep_requests(&named(&violation.evidence).collect::<Vec<_>>());
+        }
+        Some(shrinker)
+    }
+
+    /// Removes steps until no single one can go.
+    pub fn remove_most(&mut self) {
+        // While the run is long, attempts are slow, so only those that remove much are worth it.
+        self.keep_last_roots();
+        self.remove_large_groups();
+        self.remove_roots();
+        self.remove_ranges(self.kept.len().div_ceil(2));
+    }
+
+    /// Removes steps that can only go together. Each removal can make others possible.
+    pub fn remove_rest(&mut self) {
+        while self.remove_groups(&self.replay.groups()) || self.remove_windows() || self.remove_pair() {
+            self.remove_ranges(1);
+        }
+    }
+
+    pub fn remaining(self) -> Remaining {
+        Remaining { all_needed: !self.is_stopped(), steps: self.kept }
+    }
+
+    /// Returns the number of steps that further attempts may play.
+    pub fn budget(&self) -> u64 {
+        self.budget.steps
+    }
+
     fn is_stopped(&self) -> bool {
-        self.budget == 0 || self.interrupted.load(Ordering::Relaxed)
+        self.budget.steps == 0 || self.interrupted.load(Ordering::Relaxed)
     }
 
     /// Continues with the first of `count` selections that still fails, whichever thread finishes first. Returns its
@@ -93,55 +140,106 @@ impl Shrinker<'_> {
             return None;
         }
         let Shrinker { replay, fails, kept, .. } = &*self;
-        let found = (0..count).into_par_iter().find_map_first(|place| {
-            let played = replay.play(&selection(kept, place), false);
-            (fails(&played.summary) && !replay.fails_without_bugs(&played.steps)).then_some((place, played.steps))
+        let found = (0..count).into_par_iter().find_map_first(|index| {
+            let played = replay.play(&selection(kept, index), false);
+            (fails(&played.summary) && !replay.fails_without_bugs(&played.steps)).then_some((index, played.steps))
         });
-        let tried = found.as_ref().map_or(count, |(place, _)| place + 1);
-        self.budget = self.budget.saturating_sub((tried * self.kept.len()) as u64);
 
-        let (place, steps) = found?;
+        // Other threads may have played more, which must not change the result.
+        let tried = found.as_ref().map_or(count, |(index, _)| index + 1);
+        let played: u64 = (0..tried).map(|index| selection(kept, index).len() as u64 + self.budget.overhead).sum();
+        self.budget.steps = self.budget.steps.saturating_sub(played);
+
+        let (index, steps) = found?;
         self.kept = steps;
         (self.progress)(self.kept.len());
-        Some(place)
+        Some(index)
     }
 
     /// Looks briefly for a part of the run that correct code passes. Under the whole schedule, correct code can fail
     /// because its own messages never arrive.
-    fn finds_need_for_bugs(&mut self, groups: &[Vec<usize>]) -> bool {
+    fn finds_need_for_bugs(&mut self) -> bool {
         let (before, budget) = (self.kept.len(), self.budget);
-        self.budget = budget.min(BRIEFLY);
-        self.remove_groups(groups);
+        self.budget.steps = budget.steps.min(BRIEFLY);
+        self.remove_large_groups();
         self.remove_ranges(self.kept.len().div_ceil(2));
         self.budget = budget;
         self.kept.len() < before
     }
 
-    /// Tries to remove each of these sorted groups. Returns whether any step is gone.
+    /// Tries the run with no other requests than those that the violation names. If it needs more, they are probably
+    /// among those that begin at about the same time, so this tries ever more of them.
+    fn keep_requests(&mut self, named: &[RequestId]) {
+        let first_step = |step: usize| Some((step, self.replay.request_of(step)?));
+        let begun: Vec<(usize, RequestId)> = self.roots().into_iter().filter_map(first_step).collect();
+        let is_named = |(_, request): &(usize, RequestId)| named.contains(request);
+        let others = begun.iter().filter(|request| !is_named(request));
+        if self.remove_groups(&[others.map(|(step, _)| *step).collect()]) {
+            return;
+        }
+
+        let (Some(first), Some(last)) = (begun.iter().position(is_named), begun.iter().rposition(is_named)) else {
+            return;
+        };
+        for margin in MARGINS.into_iter().take_while(|margin| 2 * (last - first + 2 * margin) < begun.len()) {
+            let outside = begun[..first.saturating_sub(margin)].iter().chain(begun.iter().skip(last + 1 + margin));
+            if self.remove_groups(&[outside.map(|(step, _)| *step).collect()]) {
+                return;
+            }
+        }
+    }
+
+    /// Returns the steps that no other kept step causes.
+    fn roots(&self) -> Vec<usize> {
+        let is_root = |step: &usize| self.causes[*step].is_none_or(|cause| self.kept.binary_search(&cause).is_err());
+        self.kept.iter().copied().filter(is_root).collect()
+    }
+
+    /// Tries the last root with its consequences, then the last two, and so on. Together, these attempts cost no more
+    /// than one whole run.
+    fn keep_last_roots(&mut self) {
+        let roots = self.roots();
+        for count in (0..usize::BITS).map(|power| 1 << power).take_while(|count| *count < roots.len()) {
+            if self.remove_groups(&[roots[..roots.len() - count].to_vec()]) {
+                return;
+            }
+        }
+    }
+
+    fn remove_large_groups(&mut self) {
+        let mut groups = self.replay.groups();
+        groups.retain(|group| group.len() * LARGE_GROUP > self.replay.count());
+        self.remove_groups(&groups);
+    }
+
+    /// Removes ever fewer roots in a row. The earliest go first, because the violation is least likely to need them.
+    fn remove_roots(&mut self) {
+        let mut size = usize::MAX;
+        while size > 1 && !self.is_stopped() {
+            let roots = self.roots();
+            size = size.min(roots.len()).div_ceil(2).max(1);
+            self.remove_groups(&roots.chunks(size).map(<[_]>::to_vec).collect::<Vec<_>>());
+        }
+    }
+
+    /// Returns the kept steps without a group and its consequences.
+    fn without_consequences(&self, group: &[usize]) -> Vec<usize> {
+        let mut is_removed = vec![false; self.causes.len()];
+        group.iter().for_each(|step| is_removed[*step] = true);
+        for step in &self.kept {
+            is_removed[*step] |= self.causes[*step].is_some_and(|cause| is_removed[cause]);
+        }
+        self.kept.iter().copied().filter(|step| !is_removed[*step]).collect()
+    }
+
+    /// Tries to remove each of these groups, with its consequences. Returns whether any step is gone.
     fn remove_groups(&mut self, groups: &[Vec<usize>]) -> bool {
         let before = self.kept.len();
         for group in groups {
-            let is_other = |step: &usize| group.binary_search(step).is_err();
-            if !self.kept.iter().all(is_other) {
-                self.attempt(1, &|kept, _| kept.iter().copied().filter(is_other).collect());
+            if group.iter().any(|step| self.kept.binary_search(step).is_ok()) {
+                let rest = self.without_consequences(group);
+                self.attempt(1, &|_, _| rest.clone());
             }
-        }
-        self.kept.len() < before
-    }
-
-    /// Removes requests together with the messages that carry them: first all, then halves, and so on, until they are
-    /// single or there are too many parts.
-    fn remove_requests(&mut self, parts_max: usize) -> bool {
-        let (before, mut size) = (self.kept.len(), usize::MAX);
-        while size > 1 && !self.is_stopped() {
-            let requests = steps_of_requests(self.replay, &self.kept);
-            size = size.div_ceil(2).min(requests.len());
-            if size == 0 || requests.len().div_ceil(size) > parts_max {
-                break;
-            }
-            let mut parts: Vec<Vec<usize>> = requests.rchunks(size).map(<[_]>::concat).collect();
-            parts.iter_mut().for_each(|part| part.compact_sort());
-            self.remove_groups(&parts);
         }
         self.kept.len() < before
     }
@@ -154,9 +252,9 @@ impl Shrinker<'_> {
             let (mut end, mut batch) = (self.kept.len(), 2);
             while end > 0 {
                 let ranges = ranges(end, size, batch);
-                (end, batch) = match self.attempt(ranges.len(), &|kept, place| without(kept, &ranges[place])) {
+                (end, batch) = match self.attempt(ranges.len(), &|kept, index| without(kept, &ranges[index])) {
                     // Nothing before the removed range has changed.
-                    Some(place) => (ranges[place].start.min(self.kept.len()), 2),
+                    Some(index) => (ranges[index].start.min(self.kept.len()), 2),
                     None => (ranges.last().map_or(0, |range| range.start), (batch * 2).min(BATCH_MAX)),
                 };
             }
@@ -172,8 +270,8 @@ impl Shrinker<'_> {
             let mut end = self.kept.len();
             while end >= size {
                 let count = (end - size + 1).min(BATCH_MAX);
-                end = match self.attempt(count, &|kept, place| without(kept, &(end - place - size..end - place))) {
-                    Some(place) => (end - place - size).min(self.kept.len()),
+                end = match self.attempt(count, &|kept, index| without(kept, &(end - index - size..end - index))) {
+                    Some(index) => (end - index - size).min(self.kept.len()),
                     None => end - count,
                 };
             }
@@ -186,8 +284,8 @@ impl Shrinker<'_> {
         let count = if self.kept.len() > PAIRS_MAX { 0 } else { self.kept.len() };
         let pairs: Vec<(usize, usize)> =
             (0..count).flat_map(|late| (0..late).map(move |early| (early, late))).collect();
-        let without_both = |kept: &[usize], place: usize| {
-            let (early, late) = pairs[place];
+        let without_both = |kept: &[usize], index: usize| {
+            let (early, late) = pairs[index];
             [&kept[..early], &kept[early + 1..late], &kept[late + 1..]].concat()
         };
         self.attempt(pairs.len(), &without_both).is_some()
@@ -196,7 +294,7 @@ impl Shrinker<'_> {
 
 /// Returns up to `count` adjacent ranges of `size` steps before `end`, the last one first.
 fn ranges(end: usize, size: usize, count: usize) -> Vec<Range<usize>> {
-    let ends = (0..count).map_while(|place| end.checked_sub(place * size).filter(|end| *end > 0));
+    let ends = (0..count).map_while(|index| end.checked_sub(index * size).filter(|end| *end > 0));
     ends.map(|end| end.saturating_sub(size)..end).collect()
 }
 

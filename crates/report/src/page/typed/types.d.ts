@@ -25,7 +25,8 @@ type Edit =
 
 interface About { scenario: string; seed: string | null; verdict: string; aliases?: Record<string, string> }
 interface Sentence { at: { time: number; step: number; words: string } | null; text: string }
-interface Explained { why: number[]; moments: string[][]; conflicting: string[] }
+interface Told { line: number; event: string; changes: string[]; mistakes: string[]; correction: string | null }
+interface Explained { why: number[]; told?: Told[]; moments: string[][]; conflicting: string[] }
 interface Header extends Partial<Explained> {
   run: About; story: Sentence[]; lines_before?: number | null;
 }

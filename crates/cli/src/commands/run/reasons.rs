@@ -1,0 +1,51 @@
+//! Adds the reasons to a report that only further runs can give.
+
+use crate::shared::open::load;
+use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
+use splitbrain_report::account::Account;
+use splitbrain_report::why::{BUDGET, Why};
+use splitbrain_scenario::{Finished, Runnable};
+
+/// The maximum number of steps that the search for a remedy may run.
+const REMEDY_STEPS: u64 = 2_000_000;
+
+/// A remedy leaves at most one in so many rises of the term. Another course of the same run does not do that by chance.
+const REMEDY_FACTOR: u64 = 5;
+
+pub(super) fn add_reasons(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: &Finished, account: &mut Account) {
+    if finished.summary.bugs.iter().any(|bug| bug.acted > 0)
+        && let Some(recording) = &finished.recording
+        && let Some(why) = Why::of(ready, (seed, finished), BUDGET / 10, interrupt::flag(), &mut |_| {})
+    {
+        account.add_mistakes(recording, &why, entry.bugs);
+    }
+
+    if account.has_disruption() && ready.kind().varies_config && ready.scenario().file.schedule.is_none() {
+        remedy(entry, ready, seed, finished)
+            .into_iter()
+            .for_each(|(options, rises)| account.add_remedy(options, rises));
+    }
+}
+
+/// Turns on each switch of the protocol that is off, and then any two, until the term stops rising. Returns their
+/// options, and the number of rises that remain.
+fn remedy(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: &Finished) -> Option<(String, u64)> {
+    let (config, rises) = (ready.config(), finished.summary.term_bumps?);
+    let off: Vec<&String> =
+        config.as_object()?.iter().filter(|(_, value)| **value == false).map(|(key, _)| key).collect();
+    let pairs = (0..off.len()).flat_map(|late| (0..late).map(move |early| vec![early, late]));
+    let choices = (0..off.len()).map(|one| vec![one]).chain(pairs);
+
+    let runs = REMEDY_STEPS / finished.summary.steps.max(1);
+    choices.take(runs as usize).take_while(|_| !interrupt::is_set()).find_map(|chosen| {
+        let mut file = ready.scenario().file.clone();
+        file.config.extend(chosen.iter().map(|switch| (off[*switch].clone(), true.into())));
+        let summary = load(entry, ready.scenario(), &file)?.run(seed, false).summary;
+
+        let is_whole = summary.ending == finished.summary.ending && !interrupt::is_set();
+        let left = summary.term_bumps.filter(|left| is_whole && left * REMEDY_FACTOR <= rises)?;
+        let options: Vec<String> = chosen.iter().map(|switch| format!("--set config.{}=true", off[*switch])).collect();
+        Some((options.join(" "), left))
+    })
+}

@@ -1,0 +1,102 @@
+//! The lines of a report about what the clients got, and about the leaders.
+
+use crate::account::Account;
+use crate::requests;
+use crate::table::{count, number};
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::observe::summary::Summary;
+use splitbrain_scenario::{Finished, Scenario};
+
+pub(super) fn clients(scenario: &Scenario, finished: &Finished, account: &Account, is_detailed: bool) -> Vec<String> {
+    let (summary, table) = (&finished.summary, &finished.observations.requests);
+    let clients = &summary.clients;
+    if clients.begun == 0 {
+        return vec![];
+    }
+    let open = clients.begun.saturating_sub(clients.done + clients.refused + clients.unknown);
+    let ends = [
+        (clients.done, "done"),
+        (clients.refused, "refused"),
+        (clients.unknown, "with an unknown result"),
+        (open, "still open"),
+    ];
+    let ends = ends.iter().filter(|(times, _)| *times > 0);
+    let ends: Vec<String> = ends.map(|(times, what)| format!("{} {what}", number(*times))).collect();
+    let ends = match &ends[..] {
+        _ if open == clients.begun => ", none done".to_owned(),
+        _ if clients.done == clients.begun => ", all done".to_owned(),
+        ends => format!(": {}", ends.join(", ")),
+    };
+    let retries =
+        if clients.retries == 1 { "1 retry".to_owned() } else { format!("{} retries", number(clients.retries)) };
+    let redirects = count(clients.redirects, "redirect");
+    let mut lines = vec![format!("{}{ends}; {retries}, {redirects}", count(clients.begun, "operation"))];
+    if clients.dropped > 0 {
+        lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
+    }
+    lines.extend(requests::availability_lines(table));
+    let good = table.availability();
+    let network = &scenario.file.network;
+    let has_loss = !network.loss.is_never() || network.overrides.iter().any(|links| links.network.loss.is_some());
+    let is_healthy =
+        summary.clients.service.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
+    if table.is_open && good.part < good.whole && is_healthy && !has_loss {
+        lines.push("nothing has failed, so the cluster is slow or overloaded, not down".to_owned());
+    }
+    if summary.settled.is_some() {
+        lines.extend(requests::latency_line(table));
+        lines.extend(requests::zone_lines(table, &scenario.file.workload.zones));
+    }
+    if let Some(read_back) = summary.read_back.filter(|_| is_detailed) {
+        lines.push(format!(
+            "then {} of what was written, in {}",
+            count(read_back.reads, "read"),
+            count(read_back.steps, "more step")
+        ));
+    }
+    let (gap, since) = clients.longest_gap;
+    if gap > Nanos::ZERO {
+        lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
+    }
+    let downtime = table.downtime();
+    if downtime > gap {
+        lines.push(format!("{} in all outages that outlast their timeout", downtime.rounded()));
+    }
+    lines.extend(account.of_clients());
+    if let Some((wait, bound)) = summary.longest_wait_when_stable.filter(|_| is_detailed) {
+        let (wait, bound) = (wait.rounded(), bound.rounded());
+        lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));
+    }
+    lines
+}
+
+/// Describes the cost of an operation, as Maelstrom's `msgs-per-op` does for servers.
+pub(super) fn messages(summary: &Summary) -> Option<String> {
+    let hundredths = (summary.traffic.sent * 100).checked_div(summary.clients.begun)?;
+    Some(format!("{}.{:02} per operation between servers (msgs-per-op)", hundredths / 100, hundredths % 100))
+}
+
+pub(super) fn leaders(summary: &Summary) -> Vec<String> {
+    let (Some((long, from)), Some(bumps)) = (summary.leaderless, summary.term_bumps) else { return vec![] };
+    let bumps = match bumps {
+        0 => String::new(),
+        bumps => format!("; the term rose {} after the first election", count(bumps, "time")),
+    };
+    let (long, from) = (long.rounded(), starting(from));
+    vec![format!("longest time without a leader {long}, {from}{bumps}")]
+}
+
+/// Says when a period started.
+fn starting(from: Nanos) -> String {
+    if from == Nanos::ZERO { "from the start".to_owned() } else { format!("starting at {}", from.rounded()) }
+}
+
+pub(super) fn doubts(summary: &Summary) -> Vec<String> {
+    let Some(doubts) = &summary.doubts else { return vec![] };
+    let time = |time: Option<Nanos>| time.map_or_else(|| "-".to_owned(), Nanos::rounded);
+    let (min, median, max) = (time(doubts.shortest()), time(doubts.median()), time(doubts.longest()));
+    let times = count(doubts.times.len() as u64, "time");
+    let lasting =
+        if doubts.lasting > 0 { format!("; {} still at the end", number(doubts.lasting)) } else { String::new() };
+    vec![format!("{times}: min {min}, median {median}, max {max}{lasting}")]
+}

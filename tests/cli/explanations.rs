@@ -1,0 +1,190 @@
+//! Tests the way from a seed to its reason: the marks of mistakes, the words of steps, and the reasons in reports.
+
+use crate::{Ran, file, folder, program, splitbrain};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+fn in_folder(folder: &Path, command: &str) -> Ran {
+    program().current_dir(folder).args(shlex::split(command).unwrap()).output().unwrap().into()
+}
+
+/// Returns the step above the first line that begins with this mark.
+fn step_with<'t>(mark: &str, text: &'t str) -> &'t str {
+    let before = text.lines().take_while(|line| !line.trim_start().starts_with(mark));
+    assert!(before.clone().count() < text.lines().count(), "no `{mark}` in {text}");
+    before
+        .filter(|line| line.get(..4).is_some_and(|number| number.trim().parse::<u64>().is_ok()))
+        .last()
+        .unwrap()
+        .trim()
+}
+
+#[test]
+fn every_command_that_a_hunt_prints_is_about_the_shrunk_failure() {
+    let folder = folder("one-way");
+    for bug in ["raft --bug old-term-committed-by-counting", "raft --bug no-check-quorum", "2pc --bug never-forgets"] {
+        let hunted = in_folder(&folder, &format!("hunt {bug}"));
+        let commands: Vec<&str> =
+            hunted.out.lines().skip(1).filter_map(|line| Some(line.split_once("splitbrain ")?.1)).collect();
+        assert_eq!((hunted.code == 0, commands.len()), (false, 3), "{}", hunted.out);
+
+        for command in commands {
+            let ran = in_folder(&folder, command);
+            assert!(command.contains(hunted.value("written")), "{command}");
+            assert!(ran.code == 0 && ran.out.lines().count() <= 100, "{command}: {}{}", ran.out, ran.err);
+        }
+    }
+}
+
+#[test]
+fn a_hunt_keeps_its_verdict_if_it_cannot_write_the_shrunk_failure() {
+    let folder = folder("no-output");
+    std::fs::write(folder.join("output"), "not a folder").unwrap();
+    let hunted = in_folder(&folder, "hunt paxos --bug own-value-kept");
+    assert!(hunted.code == 1 && hunted.err.contains("--out chooses another file"), "{}", hunted.err);
+
+    let repeated = in_folder(&folder, hunted.value("repeat").split_once(' ').unwrap().1);
+    assert_eq!(repeated.code, 1, "{}", repeated.out);
+}
+
+#[test]
+fn the_report_and_the_trace_mark_the_same_step() {
+    let folder = folder("marked");
+    let hunted = in_folder(&folder, "hunt raft --bug no-up-to-date-check -o f.json").out;
+    let [run, trace, replay] = ["run f.json", "trace f.json --why", "replay f.json"].map(|it| in_folder(&folder, it));
+
+    let step = step_with("MISTAKE no-up-to-date-check: ", &hunted);
+    assert!(step.contains("asks for votes in term"), "{hunted}");
+    assert_eq!([step_with("MISTAKE", &trace.out), step_with("INSTEAD a correct node refuses", &trace.out)], [step; 2]);
+
+    let number = step.split(' ').next().unwrap();
+    assert!(run.value("mistake").starts_with("no-up-to-date-check: "), "{}", run.out);
+    assert!(run.out.contains(&format!("in step {number} at n")), "{}", run.out);
+
+    assert_eq!([run.code, trace.code, replay.code], [0, 0, 1]);
+    for text in [run.out, trace.out, replay.out] {
+        assert!(text.contains("leader-completeness was violated") && !text.contains("pass"), "{text}");
+    }
+}
+
+/// The bug takes effect twice in this run, but the first time does no harm.
+#[test]
+fn a_long_run_names_only_the_mistake_that_the_violation_needs() {
+    let ran = splitbrain(&["run", "paxos", "--seed", "3", "--bug", "own-value-kept"]);
+    let mut lines = ran.out.lines().skip_while(|line| !line.starts_with("mistake"));
+    assert!(ran.value("bugs").ends_with("took effect 2 times"), "{}", ran.out);
+    assert_eq!(lines.nth(1).map(str::trim), Some("in step 1,802 at n2"));
+
+    // Alone, the needed steps have the ballot b2.n2. And 127 is the value of another decree.
+    assert!(!ran.out.contains("b2.n2") && !ran.out.contains("accepts 127"), "{}", ran.out);
+}
+
+#[test]
+fn steps_have_no_debug_text_and_no_hashes() {
+    for bug in [
+        "raft/bugs/snapshot-omits-sessions",
+        "paxos/bugs/lowest-vote-taken",
+        "multi-paxos/bugs/reads-locally",
+        "two-phase-commit/bugs/aborts-in-doubt",
+        "hash-ring/bugs/no-wraparound",
+        "hash-table/bugs/first-answer-taken",
+    ] {
+        let shrunk = in_folder(&folder("words"), &format!("shrink {bug}")).out;
+        let steps = shrunk.split_once("\nsteps").unwrap().1.split_once("\nwritten").unwrap().0;
+        let is_hash = |word: &str| word.len() > 12 && word.chars().all(|letter| letter.is_ascii_hexdigit());
+        assert!(!steps.contains(" { ") && !steps.split([' ', ',']).any(is_hash), "{bug}: {steps}");
+        assert!(steps.contains("MISTAKE"), "{bug}: {steps}");
+    }
+}
+
+#[test]
+fn figure_8_has_no_change_of_members() {
+    const BUG: &str = "old-term-committed-by-counting";
+    for seeds in ["0..1000", "2000..3000"] {
+        let hunted = in_folder(&folder("figure-8"), &format!("hunt raft --bug {BUG} --seeds {seeds}"));
+        assert!(hunted.value("  drawn").contains("changes"), "choose seeds with a change of members: {}", hunted.out);
+
+        let settings = hunted.value("settings");
+        assert!(
+            settings.contains(BUG) && !settings.contains("membership") && !settings.contains("voters"),
+            "{settings}"
+        );
+    }
+}
+
+#[test]
+fn a_pass_begins_with_what_the_clients_got() {
+    let ran = splitbrain(&["run", "raft"]);
+    let lines: Vec<&str> = ran.out.lines().skip_while(|line| !line.starts_with("verdict")).collect();
+    assert!(lines.len() <= 15 && lines[1].contains("all done") && lines[2].contains("latency"), "{}", ran.out);
+}
+
+#[test]
+fn counts_that_differ_name_their_periods() {
+    let text = r#"{ "protocol": "2pc", "nodes": 4, "duration": "10s", "faults": ["crash coordinator when Prepared"] }"#;
+    let ran = splitbrain(&["run", &file("periods", text), "--seed", "1"]);
+    assert!(ran.value("clients").starts_with("12 operations: 4 done, 8 with"), "{}", ran.out);
+    assert!(
+        ran.out.contains("0-10.0s transactions: 0 committed") && ran.out.contains("8 of the 8 until 10.0s"),
+        "{}",
+        ran.out
+    );
+}
+
+#[test]
+fn a_rising_term_has_a_culprit_and_a_remedy() {
+    for (fault, culprit) in [("leave n3 at 2s", "n3"), ("isolate n5 at 2s", "n5")] {
+        let text = format!(r#"{{ "protocol": "raft", "nodes": 5, "duration": "20s", "faults": ["{fault}"] }}"#);
+        let path = file("rising", text);
+        let ran = splitbrain(&["run", &path, "--seed", "1"]);
+        assert!(ran.out.contains(&format!("  {culprit} begins ")), "{}", ran.out);
+
+        let remedy = ran.out.split_once("with `").unwrap().1.split_once('`').unwrap().0;
+        let cured = splitbrain(&[vec!["run", &path, "--seed", "1"], remedy.split(' ').collect()].concat());
+        assert!(remedy.contains("pre_vote") && !cured.out.contains(" begins "), "{remedy}: {}", cured.out);
+    }
+
+    // Here every term has its reason.
+    let text =
+        r#"{ "protocol": "raft", "nodes": 5, "duration": "20s", "faults": ["crash leader every 1s for 300ms"] }"#;
+    let ran = splitbrain(&["run", &file("rising", text)]);
+    assert!(ran.out.contains("the term rose") && !ran.out.contains(" begins "), "{}", ran.out);
+}
+
+/// Returns the label with which a line begins: up to two words that are padded to the first column of text.
+fn label(line: &str) -> Option<&str> {
+    let (start, rest) = line.split_at_checked(11)?;
+    let label = start.trim();
+    let is_padded = start.ends_with("  ") || start.ends_with(' ') && !label.contains(' ') && rest.starts_with('{');
+    let is_plain = label.chars().all(|letter| letter.is_ascii_lowercase() || letter == ' ') && !label.contains("  ");
+    (is_padded && is_plain && label.len() > 2 && !start.starts_with("   ")).then_some(label)
+}
+
+fn add_labels(path: &Path, labels: &mut BTreeSet<String>) {
+    if path.is_dir() {
+        return path.read_dir().unwrap().for_each(|entry| add_labels(&entry.unwrap().path(), labels));
+    }
+    let source = path.extension().filter(|it| *it == "rs").map(|_| std::fs::read_to_string(path).unwrap());
+    let parts: Vec<&str> = source.iter().flat_map(|source| source.split('"')).collect();
+    for pair in parts.windows(2) {
+        let is_padded_later = ["section(&mut lines, ", "section(&mut service, ", "section(", "== 0 { "];
+        let padded = is_padded_later.iter().any(|call| pair[0].ends_with(call)).then_some(pair[1]);
+        let is_word = |word: &&str| word.len() > 2 && word.chars().all(|it| it.is_ascii_lowercase() || it == ' ');
+        labels.extend(padded.filter(is_word).or(label(pair[1])).map(str::to_owned));
+    }
+}
+
+/// The source has the labels of rare reports too.
+#[test]
+fn explain_knows_every_label() {
+    let mut labels = BTreeSet::new();
+    for folder in ["crates/report/src", "crates/cli/src/commands", "crates/cli/src/shared"] {
+        add_labels(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut labels);
+    }
+    labels.remove("splitbrain");
+    labels.extend(["MISTAKE", "INSTEAD", "VIOLATED"].map(str::to_owned));
+    assert!(labels.len() > 90 && labels.contains("in doubt") && labels.contains("unsynced"), "{labels:?}");
+
+    labels.retain(|label| !splitbrain(&["explain", label]).out.contains("a label in reports"));
+    assert!(labels.is_empty(), "`explain` does not know {labels:?}");
+}
