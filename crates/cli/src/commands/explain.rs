@@ -2,6 +2,7 @@
 
 mod glossary;
 mod keys;
+mod labels;
 
 use crate::args::ExplainArgs;
 use crate::shared::advice::advice;
@@ -99,6 +100,7 @@ fn all(entries: &[Entry]) -> Vec<Article> {
     articles.extend(faults());
     articles.extend(exit_codes());
     articles.extend(TERMS.iter().flat_map(general));
+    articles.extend(labels::labels());
     articles
 }
 
