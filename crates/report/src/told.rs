@@ -6,7 +6,7 @@ use crate::causes::lines_of;
 use crate::correction::Correction;
 use crate::trace;
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{NodeId, PlantedBug, SortedMap};
+use splitbrain_core::node::{NodeId, PlantedBug, SortedMap, SortedSet};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent, kind_of};
 
 /// The maximum number of characters in the text of an operation or a reply.
@@ -100,7 +100,9 @@ impl<'r> Teller<'r> {
             }
         }
 
-        told.changes.dedup();
+        let mut said = SortedSet::new();
+        told.changes.retain(|change| said.insert(change.clone()));
+
         if is_step(&first.what) && !matches!(first.what, TraceEvent::Started) {
             let role = self.roles.get(&first.step).filter(|_| !is_elected);
             told.changes.splice(..0, role.map(|role| format!("becomes a {role}")));

@@ -25,8 +25,8 @@ pub(super) const CHANGES: [Change; 12] = [
 ];
 
 /// A schedule loses the other parts with its steps.
-pub(super) const CHANGES_BEFORE_SCHEDULES: [Change; 6] =
-    [shorter, config, fewer_nodes, fewer_clients, fewer_keys, shorter];
+pub(super) const CHANGES_BEFORE_SCHEDULES: [Change; 7] =
+    [shorter, config, lower_numbers, fewer_nodes, fewer_clients, fewer_keys, shorter];
 
 pub(super) fn variants<T>(
     failure: &Failure,
@@ -125,6 +125,13 @@ fn config(failure: &Failure) -> Vec<ScenarioFile> {
         }
     }));
     all
+}
+
+/// Lowers a count, such as the number of entries between snapshots. Fewer steps may then reach it.
+fn lower_numbers(failure: &Failure) -> Vec<ScenarioFile> {
+    const LOW: u64 = 3;
+    let high = failure.file.config.iter().filter(|(_, value)| value.as_u64().is_some_and(|number| number > 2 * LOW));
+    variants(failure, high, |file, (key, _)| _ = file.config.insert(key.clone(), LOW.into()))
 }
 
 /// Removes the settings of single nodes, and what restarts change.

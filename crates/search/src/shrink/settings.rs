@@ -64,6 +64,8 @@ impl Failure {
 const OTHER_STEPS: u64 = 40_000;
 /// The number of steps after which the scenario is simplified no further.
 const SETTINGS_STEPS: u64 = 2_500_000;
+/// A rare failure needs so many other seeds to show again, however long its runs are.
+const SEEDS_MIN: u64 = 20;
 /// However long a failure is, that budget lasts for so many runs like it.
 const RUNS_MIN: u64 = 8;
 /// The number of steps after which a search for fresh starts ends.
@@ -95,7 +97,8 @@ pub fn shrink_settings(
     interrupted: &AtomicBool,
     mut progress: impl FnMut(&Failure),
 ) -> Failure {
-    let budget = Budget { in_all: SETTINGS_STEPS + RUNS_MIN * failure.steps, for_seeds: OTHER_STEPS };
+    let budget =
+        Budget { in_all: SETTINGS_STEPS + RUNS_MIN * failure.steps, for_seeds: OTHER_STEPS, seeds_min: SEEDS_MIN };
     Attempts::new(load, &failure, budget, interrupted).simplify(failure, &CHANGES, &mut progress)
 }
 
@@ -119,7 +122,7 @@ pub(super) fn fresh_starts(
         first_failure(&cut_off, &failure.file, failure.seed()).is_some_and(|it| it.reason == failure.reason);
     let load: &Load = if may_cut_off { &cut_off } else { load };
 
-    let budget = Budget { in_all: patience * FRESH_STEPS, for_seeds: patience * OTHER_STEPS / 2 };
+    let budget = Budget { in_all: patience * FRESH_STEPS, for_seeds: patience * OTHER_STEPS / 2, seeds_min: 0 };
     let mut attempts = Attempts::new(load, failure, budget, interrupted);
     let plainer =
         variants(failure, needed, |file, needed| file.config.retain(|key, _| needed.config.contains_key(key)));
@@ -157,13 +160,15 @@ pub fn freeze_faults(load: &Load, failure: Failure, interrupted: &AtomicBool) ->
     if frozen.file.faults.len() <= few { frozen } else { failure }
 }
 
-/// Numbers of steps.
+/// What a search may spend, in steps.
 #[derive(Clone, Copy)]
 struct Budget {
     /// What further attempts may run.
     in_all: u64,
     /// What the other seeds of one change may take together.
     for_seeds: u64,
+    /// The number of seeds that one change gets anyway, as long as they fit into the whole budget.
+    seeds_min: u64,
 }
 
 /// Tries simpler scenarios within a budget.
@@ -217,7 +222,8 @@ impl<'a> Attempts<'a> {
         let summary = ready.run(before.seed(), false).summary;
         let (cost, mut runs) = (summary.last_step(), 1);
         let found = Failure::in_summary(file, before.seed(), &*ready, &summary).filter(is_same).or_else(|| {
-            let seeds = seeds_within(before, self.budget.for_seeds, cost) / shares;
+            let Budget { in_all, for_seeds, seeds_min } = self.budget;
+            let seeds = seeds_within(before, for_seeds.max(seeds_min * cost).min(in_all), cost) / shares;
             let found =
                 (0..seeds).into_par_iter().find_map_first(|seed| Failure::of(file, seed, &*ready).filter(is_same));
             runs += found.as_ref().map_or(seeds, |found| found.seed() + 1);
