@@ -42,6 +42,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> 
         found.extend(articles.iter().find(|article| article.name == entry.name));
     }
     found.extend(&of_keys);
+    let features = if found.is_empty() { features(catalog.entries, &args.name) } else { Vec::new() };
+    found.extend(&features);
 
     if found.is_empty() {
         let path = Path::new(&args.name);
@@ -102,6 +104,20 @@ fn all(entries: &[Entry]) -> Vec<Article> {
     articles.extend(TERMS.iter().flat_map(general));
     articles.extend(labels::labels());
     articles
+}
+
+/// Describes the features with this name, which the line `drawn` of a report lists.
+fn features(entries: &[Entry], name: &str) -> Vec<Article> {
+    let of = |entry: &Entry| {
+        let feature = (entry.features)().into_iter().find(|feature| feature.name == name)?;
+        let what = format!("a feature of {} that hunts and swarms can draw", entry.name);
+        Some(Article {
+            name: name.to_owned(),
+            what,
+            lines: vec![format!("it adds this to the scenario: {}", feature.scenario)],
+        })
+    };
+    entries.iter().filter_map(of).collect()
 }
 
 fn general(term: &'static Term) -> impl Iterator<Item = Article> {
