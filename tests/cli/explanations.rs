@@ -137,7 +137,7 @@ fn a_rising_term_has_a_culprit_and_a_remedy() {
         let text = format!(r#"{{ "protocol": "raft", "nodes": 5, "duration": "20s", "faults": ["{fault}"] }}"#);
         let path = file("rising", text);
         let ran = splitbrain(&["run", &path, "--seed", "1"]);
-        assert!(ran.out.contains(&format!("  {culprit} begins ")), "{}", ran.out);
+        assert!(ran.out.contains(&format!(", {culprit} begins ")), "{}", ran.out);
 
         let remedy = ran.out.split_once("with `").unwrap().1.split_once('`').unwrap().0;
         let cured = splitbrain(&[vec!["run", &path, "--seed", "1"], remedy.split(' ').collect()].concat());
@@ -187,4 +187,30 @@ fn explain_knows_every_label() {
 
     labels.retain(|label| !splitbrain(&["explain", label]).out.contains("a label in reports"));
     assert!(labels.is_empty(), "`explain` does not know {labels:?}");
+}
+
+#[test]
+fn explain_knows_the_features_that_a_hunt_draws() {
+    let hunted = splitbrain(&["hunt", "raft", "--bug", "no-up-to-date-check", "--no-shrink"]);
+    let (features, _) = hunted.value("  drawn").split_once(';').unwrap();
+    assert!(features.contains("joint-changes"), "{features}");
+    for feature in features.split(", ") {
+        assert_eq!(splitbrain(&["explain", feature]).code, 0, "{feature}");
+    }
+}
+
+/// With one operation, the logs are equal, and a deaf node with a fast clock keeps correct nodes from leading too.
+#[test]
+fn a_shrunk_scenario_does_not_fail_without_its_bug_from_other_seeds() {
+    let folder = folder("control");
+    let hunted = in_folder(&folder, "hunt raft --bug timer-reset-on-denied-vote").out;
+    assert!(hunted.contains("config.bugs: without it, none of "), "{hunted}");
+}
+
+#[test]
+fn shrinking_a_shrunk_schedule_again_reports_no_gain() {
+    let folder = folder("again");
+    in_folder(&folder, "shrink paxos/bugs/lowest-vote-taken -o f.json");
+    let again = in_folder(&folder, "shrink f.json");
+    assert_eq!(again.value("before"), again.value("now"));
 }

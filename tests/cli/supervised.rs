@@ -15,6 +15,15 @@ while read -r line; do
 done
 "#;
 
+/// `.ci/run servers` fails on such a host. The test harness would hide what `eprintln!` prints.
+fn is_skipped(said: &str) -> bool {
+    let is_skipped = ["with user namespaces", "it needs ptrace"].iter().any(|need| said.contains(need));
+    if is_skipped {
+        writeln!(std::io::stderr(), "skipped, because this host allows no supervised process:\n{said}").unwrap();
+    }
+    is_skipped
+}
+
 #[test]
 fn the_clock_and_the_random_numbers_of_a_process_follow_the_seed() {
     let place = folder("supervised");
@@ -24,11 +33,8 @@ fn the_clock_and_the_random_numbers_of_a_process_follow_the_seed() {
     let command = "maelstrom test -w echo --bin ./node --node-count 1 --time-limit 2 --log-stderr";
     let runs = [1, 1, 2].map(|seed| run(&place, &format!("{command} --seed {seed}")));
 
-    // `.ci/run servers` fails on such a host. The test harness would hide what `eprintln!` prints.
-    let said = format!("{}{}", runs[0].out, runs[0].err);
-    if ["with user namespaces", "it needs ptrace"].iter().any(|need| said.contains(need)) {
-        return writeln!(std::io::stderr(), "skipped, because this host allows no supervised process:\n{said}")
-            .unwrap();
+    if is_skipped(&format!("{}{}", runs[0].out, runs[0].err)) {
+        return;
     }
 
     let [first, again, other] = runs.each_ref().map(|ran| {
@@ -42,4 +48,25 @@ fn the_clock_and_the_random_numbers_of_a_process_follow_the_seed() {
 
     assert_eq!(first, again);
     assert_ne!(first, other);
+}
+
+/// Each command before the loop takes several steps, and the failure needs them all.
+#[test]
+fn the_slow_start_of_a_program_shrinks_to_one_step() {
+    let place = folder("slow-start");
+    let slow = NODE.replace("while read", "for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do date >/dev/null; done\nwhile read");
+    std::fs::write(place.join("node"), slow.replace("sed -e", "sed -e s/Please/Never/ -e")).unwrap();
+    std::fs::set_permissions(place.join("node"), PermissionsExt::from_mode(0o755)).unwrap();
+
+    let hunted = run(&place, "maelstrom test -w echo --bin ./node --node-count 1 --time-limit 2 --hunt");
+    let said = format!("{}{}", hunted.out, hunted.err);
+    if is_skipped(&said) {
+        return;
+    }
+
+    let steps = |label| hunted.value(label).rsplit(", ").next().unwrap().split(' ').next().unwrap().parse::<u64>();
+    assert!(steps("before").unwrap() > 20 && steps("now").unwrap() <= 4, "{said}");
+    assert!(std::fs::read_to_string(place.join(hunted.value("written"))).unwrap().contains("until_idle"));
+    let again = run(&place, hunted.value("repeat").split_once(' ').unwrap().1);
+    assert!(again.value("verdict").starts_with("as expected: "), "{}", again.out);
 }

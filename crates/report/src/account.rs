@@ -113,7 +113,7 @@ impl Account {
             0 => format!("with `{options}`, the term does not rise"),
             rises => format!("with `{options}`, the term rises {}", times(*rises)),
         });
-        [format!("{node} begins {} of these terms without winning them", number(terms))]
+        [format!("in the whole run, {node} begins {} terms without winning them", number(terms))]
             .into_iter()
             .chain(remedy)
             .collect()

@@ -1,13 +1,16 @@
 //! Lays out the steps of a failure as text, and folds those that are alike.
 
 use crate::table::count;
-use crate::told::{Teller, ToldStep, described, is_step};
+use crate::told::{Teller, ToldStep, described, is_step, shortened};
 use crate::trace;
 use splitbrain_core::node::{Nanos, NodeId, PlantedBug};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 
 /// The number of steps with a mistake that even the shortest story has.
 const MISTAKES_KEPT: usize = 3;
+
+/// The maximum number of characters about the changes of one step.
+const CHANGES_MAX: usize = 300;
 
 /// Steps in a row that differ at most in their node.
 struct Fold<'r> {
@@ -106,7 +109,8 @@ impl Layout<'_> {
             (true, _) => "each ",
         };
         let separator = if self.has_words { ", " } else { "; " };
-        text.extend((!told.changes.is_empty()).then(|| format!("{indent}{subject}{}", told.changes.join(separator))));
+        let changes = shortened(told.changes.join(separator), CHANGES_MAX);
+        text.extend((!changes.is_empty()).then(|| format!("{indent}{subject}{changes}")));
         text.extend(told.logs.iter().map(|log| format!("{indent}{log}")));
 
         for bug in &told.mistakes {

@@ -121,7 +121,9 @@ impl<'r> Teller<'r> {
         match (&self.recording.lines[line].what, self.recording.words_of(line)) {
             (TraceEvent::Delivered { from, .. }, Some(words)) => format!("<- {from} {words}"),
             (TraceEvent::Synced { lie: false, .. }, _) if self.has_words => "disk has synced".to_owned(),
-            (what @ (TraceEvent::Answered { .. } | TraceEvent::Requested { .. }), _) => shortened(trace::words(what)),
+            (what @ (TraceEvent::Answered { .. } | TraceEvent::Requested { .. }), _) => {
+                shortened(trace::words(what), LETTERS_MAX)
+            }
             (what, _) => trace::words(what),
         }
     }
@@ -134,7 +136,7 @@ impl<'r> Teller<'r> {
             (TraceEvent::Sent { text, .. }, None) => format!("sends {text}"),
             (TraceEvent::Wrote { record, barrier: true }, _) => format!("syncs the record `{}`", kind_of(record)),
             (TraceEvent::Wrote { record, .. }, _) => format!("goes on without a sync of `{}`", kind_of(record)),
-            (what @ TraceEvent::Replied { .. }, _) => shortened(trace::words(what)),
+            (what @ TraceEvent::Replied { .. }, _) => shortened(trace::words(what), LETTERS_MAX),
             _ => String::new(),
         };
         Some(text).filter(|text| !text.is_empty())
@@ -181,6 +183,6 @@ pub(crate) fn is_step(what: &TraceEvent) -> bool {
     trace::begins_step(what) && !is_between
 }
 
-fn shortened(text: String) -> String {
-    text.char_indices().nth(LETTERS_MAX).map(|(end, _)| format!("{}…", &text[..end])).unwrap_or(text)
+pub(crate) fn shortened(text: String, letters_max: usize) -> String {
+    text.char_indices().nth(letters_max).map(|(end, _)| format!("{}…", &text[..end])).unwrap_or(text)
 }

@@ -115,8 +115,13 @@ pub(crate) fn shrink_seed(
 ) -> Option<Shrunk> {
     let original = as_if_read(scenario, &scenario.file)?;
     let load = |file: &ScenarioFile| entry.load(original.with_file(file.clone()).ok()?).ok();
-    let failed = first_failure(&load, &scenario.file, seed)?;
+    let mut failed = first_failure(&load, &scenario.file, seed)?;
     let mut start = failed.clone();
+
+    // The size of a schedule is that of its lines, before and after.
+    let ready = scenario.file.schedule.as_ref().and_then(|_| load(&scenario.file));
+    failed.steps = ready.and_then(|ready| Some(ready.steps(0).ok()?.count() as u64)).unwrap_or(failed.steps);
+
     start.file.expect = expecting(&scenario.file.expect, &failed).into();
     let mut progress = Progress::new(quiet);
     let mut smallest = shrink(&load, start, by_steps, &mut progress);
@@ -305,7 +310,7 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
     if smallest.is_minimal {
         lines.push("           without any one of these steps, the violation disappears".to_owned());
     }
-    if let Some((prefix, cycle)) = smallest.lasso() {
+    if let Some((prefix, cycle @ 1..)) = smallest.lasso() {
         lines.push(format!(
             "           without repetitions: a prefix of {}, and a cycle of {cycle}",
             count(prefix as u64, "step")

@@ -66,6 +66,8 @@ const OTHER_STEPS: u64 = 40_000;
 const SETTINGS_STEPS: u64 = 2_500_000;
 /// A rare failure needs so many other seeds to show again, however long its runs are.
 const SEEDS_MIN: u64 = 20;
+/// The maximum number of other seeds from which a scenario runs without its planted bugs.
+const CONTROL_SEEDS: u64 = 12;
 /// However long a failure is, that budget lasts for so many runs like it.
 const RUNS_MIN: u64 = 8;
 /// The number of steps after which a search for fresh starts ends.
@@ -99,7 +101,9 @@ pub fn shrink_settings(
 ) -> Failure {
     let budget =
         Budget { in_all: SETTINGS_STEPS + RUNS_MIN * failure.steps, for_seeds: OTHER_STEPS, seeds_min: SEEDS_MIN };
-    Attempts::new(load, &failure, budget, interrupted).simplify(failure, &CHANGES, &mut progress)
+    let mut attempts = Attempts::new(load, &failure, budget, interrupted);
+    attempts.has_control = attempts.needs_bugs && !is_usual_without_bugs(load, &failure);
+    attempts.simplify(failure, &CHANGES, &mut progress)
 }
 
 /// Looks briefly for simpler runs that fail in the same way. `needed` has the keys of `config` that the schedule of
@@ -175,6 +179,8 @@ struct Budget {
 struct Attempts<'a> {
     load: &'a Load<'a>,
     needs_bugs: bool,
+    /// Whether a scenario must also pass from some other seeds without the planted bugs.
+    has_control: bool,
     budget: Budget,
     interrupted: &'a AtomicBool,
     rejected: Vec<ScenarioFile>,
@@ -182,7 +188,8 @@ struct Attempts<'a> {
 
 impl<'a> Attempts<'a> {
     fn new(load: &'a Load<'a>, failure: &Failure, budget: Budget, interrupted: &'a AtomicBool) -> Self {
-        Attempts { load, needs_bugs: !fails_without_bugs(load, failure), budget, interrupted, rejected: Vec::new() }
+        let needs_bugs = !fails_without_bugs(load, failure);
+        Attempts { load, needs_bugs, has_control: false, budget, interrupted, rejected: Vec::new() }
     }
 
     fn simplify(&mut self, mut best: Failure, changes: &[Change], progress: &mut dyn FnMut(&Failure)) -> Failure {
@@ -230,7 +237,7 @@ impl<'a> Attempts<'a> {
             found
         });
         self.budget.in_all = self.budget.in_all.saturating_sub(cost * runs);
-        found
+        found.filter(|found| !(self.has_control && is_usual_without_bugs(load, found)))
     }
 }
 
@@ -261,6 +268,16 @@ fn exceeds_disk_budget(load: &Load, failure: &Failure) -> bool {
 pub(super) fn fails_without_bugs(load: &Load, failure: &Failure) -> bool {
     let found = failure.file.without_bugs().and_then(|file| first_failure(load, &file, failure.seed()));
     found.is_some_and(|found| found.reason.check == failure.reason.check)
+}
+
+/// Returns whether some other seeds fail the same check without the planted bugs. They are then not the cause, even if
+/// this seed passes without them.
+fn is_usual_without_bugs(load: &Load, failure: &Failure) -> bool {
+    let correct = failure.file.without_bugs().and_then(|file| Some((load(&file)?, file)));
+    let Some((ready, file)) = correct else { return false };
+
+    let fails = |seed| Failure::of(&file, seed, &*ready).is_some_and(|it| it.reason.check == failure.reason.check);
+    (0..CONTROL_SEEDS.min(OTHER_STEPS / failure.steps.max(1))).into_par_iter().any(fails)
 }
 
 /// Runs a changed scenario from several seeds. Returns their number, and that of those that fail for the same reason.
