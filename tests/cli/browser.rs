@@ -109,7 +109,7 @@ fn the_page_shows_what_trace_prints() {
     };
     let trace = splitbrain(&["trace", TWO_LEADERS]);
     let printed: Vec<String> =
-        trace.lines().skip(1).filter(|line| !line.starts_with("pass: ")).map(without_columns).collect();
+        trace.lines().skip(1).filter(|line| !line.starts_with("as expected: ")).map(without_columns).collect();
     let shown: Vec<String> = shown.as_array().unwrap().iter().map(|line| plain(line.as_str().unwrap())).collect();
     assert!(printed.len() > 600, "the trace is too short to tell");
     for (place, (one, other)) in shown.iter().zip(&printed).enumerate() {
@@ -167,7 +167,7 @@ fn keys_clicks_and_searches_lead_to_steps() {
     let story: Vec<String> =
         found["story"].as_array().unwrap().iter().map(|line| plain(line.as_str().unwrap())).collect();
     let place = |text: &str| story.iter().position(|line| line.contains(text)).unwrap_or_else(|| panic!("{story:#?}"));
-    assert!(place("n1 <- n3 RequestVote") < place("n1 crashes") && place("n1 crashes") < place("n1 <- n2 RequestVote"));
+    assert!(place("n1 <- n3 asks for") < place("n1 crashes") && place("n1 crashes") < place("n1 <- n2 asks for"));
 }
 
 /// The page opens at the first difference. Both runs show the same moment, and the user can switch between them.

@@ -214,3 +214,12 @@ fn shrinking_a_shrunk_schedule_again_reports_no_gain() {
     let again = in_folder(&folder, "shrink f.json");
     assert_eq!(again.value("before"), again.value("now"));
 }
+
+/// With this bug, the run is the same for any `clock_drift`.
+#[test]
+fn a_setting_that_the_bug_ignores_stays() {
+    let folder = folder("ignored-setting");
+    let hunted = in_folder(&folder, "hunt raft --bug lease-ignores-drift -o f.json");
+    assert!(hunted.value("settings").contains("clock_drift") && hunted.out.contains("MISTAKE"), "{}", hunted.out);
+    assert_eq!(in_folder(&folder, "run f.json").code, 0);
+}

@@ -25,6 +25,7 @@ fn step_through(protocol: &str, bug: &str) {
     let shrunk = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.json"));
     let mut hunt = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
     hunt.args(["hunt", protocol, "--bug", bug, "--seeds", "0..3000", "-j1", "--out"]).arg(&shrunk).output().unwrap();
+    splitbrain(&["run", shrunk.to_str().unwrap()]);
 
     let found = evaluate(
         &page(shrunk.to_str().unwrap(), &format!("{name}.html")),

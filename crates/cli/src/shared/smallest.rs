@@ -137,11 +137,16 @@ pub(crate) fn shrink_seed(
     Some(Shrunk { failed, smallest })
 }
 
-/// Removes the keys of `config` without which the run is exactly the same.
+/// Removes the keys of `config` without which the run is exactly the same. That must also hold for correct nodes,
+/// because a planted bug may be to ignore a key.
 fn drop_needless_settings(load: &Load, file: &mut ScenarioFile) {
-    let result = |file: &ScenarioFile| {
+    let run = |file: &ScenarioFile| {
         let summary = load(file)?.run(file.seeds_to_run().first, false).summary;
         Some((summary.digest, summary.ending))
+    };
+    let result = |file: &ScenarioFile| {
+        let correct = file.without_bugs().map(|correct| ScenarioFile { lenient: file.schedule.is_some(), ..correct });
+        Some((run(file)?, correct.as_ref().and_then(run)))
     };
     let Some(wanted) = result(file).filter(|_| !interrupt::is_set()) else { return };
 
