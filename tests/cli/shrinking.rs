@@ -139,7 +139,7 @@ fn steps_and_nodes_have_the_same_names_as_in_the_trace() {
             assert!(lines.iter().any(is_told), "{number} {text}: {trace}");
 
             let mut events = whole.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
-            let event = events.find(|event| event["step"].to_string() == number.to_string()).unwrap();
+            let event = events.find(|event| event["step"] == number).unwrap();
             assert!(text.starts_with(event["node"].as_str().unwrap()), "{number} {text}: {event}");
         }
         assert_eq!([&shrunk.out, &trace].map(|text| text.contains("s1 is n2, s2 is n3")), [names; 2]);

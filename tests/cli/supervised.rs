@@ -19,7 +19,7 @@ done
 fn is_skipped(said: &str) -> bool {
     let is_skipped = ["with user namespaces", "it needs ptrace"].iter().any(|need| said.contains(need));
     if is_skipped {
-        writeln!(std::io::stderr(), "skipped, because this host allows no supervised process:\n{said}").unwrap();
+        _ = writeln!(std::io::stderr(), "skipped, because this host allows no supervised process:\n{said}");
     }
     is_skipped
 }
