@@ -49,7 +49,7 @@ impl Correction {
         }
 
         // Messages mostly follow from the changes of state, so they are named only if no such change differs.
-        let instead = |ours, theirs| only(ours, theirs, false).or_else(|| only(ours, theirs, true));
+        let instead = |ours, theirs| only(ours, theirs, false).or_else(|| other_messages(ours, theirs));
         let text = match (instead(&right, &wrong), instead(&wrong, &right)) {
             (None, None) => return None,
             (None, Some(wrong)) => format!("a correct node does none of this: {wrong}"),
@@ -67,4 +67,15 @@ fn only(actions: &[Action], others: &[Action], is_message: bool) -> Option<Strin
     only.dedup();
     only.truncate(ACTIONS_MAX);
     (!only.is_empty()).then(|| only.join(", "))
+}
+
+/// Lists the messages that are not among the others. If those include a change of state, a message with the same verb
+/// only differs because of it.
+fn other_messages(actions: &[Action], others: &[Action]) -> Option<String> {
+    let verb = |action: &Action| action.text.split(' ').next().map(str::to_owned);
+    let has_change = only(others, actions, false).is_some();
+    let is_echo = |action: &&Action| has_change && others.iter().any(|other| verb(other) == verb(action));
+
+    let rest: Vec<Action> = actions.iter().filter(|action| !is_echo(action)).cloned().collect();
+    only(&rest, others, true)
 }

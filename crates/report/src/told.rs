@@ -29,7 +29,7 @@ pub struct ToldStep {
 }
 
 /// Something that a node does in a step.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Action {
     pub text: String,
     pub is_message: bool,

@@ -22,9 +22,9 @@ use strategy::{Strategy, rarity};
 
 mod candidates;
 mod cause;
-mod fixed_members;
 pub(crate) mod futures;
 mod job;
+mod plainer;
 mod plans;
 mod rounds;
 mod search;
@@ -33,7 +33,7 @@ mod strategy;
 
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
-pub use fixed_members::with_fixed_members;
+pub use plainer::plainer_failure;
 pub use rounds::Stop;
 pub use search::Search;
 

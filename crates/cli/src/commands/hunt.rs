@@ -22,7 +22,7 @@ use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{Candidate, ForServers, Found, Hunt, Search, Stop, with_fixed_members};
+use splitbrain_search::hunt::{Candidate, ForServers, Found, Hunt, Search, Stop, plainer_failure};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -140,10 +140,10 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
     hunted.found.iter().map(seen).collect()
 }
 
-/// Shrinks a failure. If the result needs a change of members, prefers another run that does not.
+/// Shrinks a failure. If the result needs an optional feature, prefers another run that does not.
 fn smallest(entry: &Entry, candidates: &[Candidate], found: &Found, quiet: bool) -> Option<Shrunk> {
     let shrunk = shrink_seed(entry, found.drawn.scenario(), found.seed, true, quiet)?;
-    let other = with_fixed_members(candidates, found, shrunk.file(), shrunk.steps());
+    let other = plainer_failure(candidates, found, shrunk.file(), shrunk.steps());
     let other = other.and_then(|(drawn, seed)| shrink_seed(entry, drawn.scenario(), seed, true, quiet));
     Some(shrunk.unless_plainer(other))
 }

@@ -95,7 +95,9 @@ impl Shrunk {
 
     /// Takes the result for a run with fewer features instead, unless that is more than twice as long.
     pub fn unless_plainer(self, plainer: Option<Shrunk>) -> Shrunk {
-        let plainer = plainer.filter(|it| it.file().schedule.is_some() && it.steps() <= 2 * self.steps());
+        let is_plainer =
+            |it: &Shrunk| it.file().schedule.is_some() && it.file().config.len() <= self.file().config.len();
+        let plainer = plainer.filter(|it| is_plainer(it) && it.steps() <= 2 * self.steps());
         Shrunk { failed: self.failed, smallest: plainer.map_or(self.smallest, |plainer| plainer.smallest) }
     }
 

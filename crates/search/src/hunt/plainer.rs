@@ -1,7 +1,7 @@
-//! Looks for the same failure in a cluster that keeps its members.
+//! Looks for the same failure in a cluster that keeps its members, and has no optional feature.
 //!
-//! A change of members shapes all later steps, so shrinking cannot take it out of a run. But it is seldom a part of the
-//! mistake, and under another plan of faults the failure may need none.
+//! A change of members or a further round of votes shapes all later steps, so shrinking cannot take it out of a run.
+//! But it is seldom a part of the mistake, and under another plan of faults the failure may need none.
 
 use super::{Candidate, Found};
 use crate::shrink::{Reason, SHORT};
@@ -20,29 +20,34 @@ fn is_administrator(value: &Value) -> bool {
 }
 
 /// Returns a scenario and a seed that fail the same check as `found`, if its `shrunk` form is a schedule with many
-/// `steps` in which the members change.
-pub fn with_fixed_members(
+/// `steps` that has such a feature.
+pub fn plainer_failure(
     candidates: &[Candidate],
     found: &Found,
     shrunk: &ScenarioFile,
     steps: u64,
 ) -> Option<(Box<dyn Runnable>, u64)> {
-    if shrunk.schedule.is_none() || steps <= SHORT || !shrunk.config.values().any(is_administrator) {
+    let plain = candidates.first().filter(|_| shrunk.schedule.is_some() && steps > SHORT)?.swarm.plain().config();
+    let off: Vec<&String> =
+        plain.as_object()?.iter().filter(|(_, value)| **value == false).map(|(key, _)| key).collect();
+    let has_switch = off.iter().any(|key| shrunk.config.get(*key).is_some_and(|value| *value == true));
+    if !(shrunk.config.values().any(is_administrator) || has_switch && steps > 2 * SHORT) {
         return None;
     }
 
     // The numbers that the schedule needs make the failure more likely.
-    let setting = |(key, value): (&String, &Value)| match value {
-        Value::Number(number) => Some(format!("config.{key}={number}")),
-        _ => is_administrator(value).then(|| format!("config.{key}=null")),
-    };
-    let overrides: Vec<String> = shrunk.config.iter().filter_map(setting).collect();
+    let numbers = shrunk.config.iter().filter_map(|(key, value)| Some(format!("config.{key}={}", value.as_u64()?)));
+    let administrators = found.drawn.scenario().file.config.iter().filter(|(_, value)| is_administrator(value));
+    let administrators = administrators.map(|(key, _)| format!("config.{key}=null"));
+    let switches = off.iter().map(|key| format!("config.{key}=false"));
+    let overrides: Vec<String> = numbers.chain(administrators).chain(switches).collect();
 
     let mut spent = 0;
     for first in (0..).step_by(candidates.len()) {
         let run = |(plan, candidate): (usize, &Candidate)| {
             let seed = first + plan as u64;
-            let drawn = candidate.swarm.draw_with(seed, &overrides)?;
+            let drawn = candidate.swarm.draw_with(seed, &overrides);
+            let drawn = drawn.filter(|drawn| !drawn.scenario().file.config.values().any(is_administrator))?;
             Some(Run { summary: drawn.run(seed, false).summary, drawn, seed })
         };
         let runs: Vec<Run> = candidates.par_iter().enumerate().filter_map(run).collect();
@@ -66,7 +71,7 @@ struct Run {
 }
 
 impl Run {
-    /// A planted bug in the change of members never acts without one.
+    /// A planted bug in a feature never acts without it.
     fn gives_bugs_a_chance(&self) -> bool {
         self.summary.bugs.is_empty() || self.summary.bugs.iter().any(|bug| bug.acted > 0)
     }
