@@ -25,7 +25,7 @@ const HOPELESS: u64 = 60_000;
 const VERY_LONG: u64 = 10_000;
 
 /// A slice of a program's work takes about as long as so many of its other steps.
-const STEPS_PER_SLICE: u64 = 8;
+const STEPS_PER_SLICE: u64 = 10;
 
 /// A schedule of at most so many steps is good enough.
 pub const SHORT: u64 = 14;
