@@ -85,7 +85,7 @@ pub fn text(
     for (index, (found, strikes)) in hunt.found.iter().zip(&hunt.strikes).enumerate() {
         lines.push(String::new());
         lines.extend(failure(candidates, found, strikes, examined.get(index)));
-        lines.extend(commands(entry, found, shrunk == Some(index)));
+        lines.extend(commands(found, shrunk == Some(index)));
         if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
             lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
         }
@@ -240,13 +240,13 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
     lines
 }
 
-fn commands(entry: &Entry, found: &Found, will_shrink: bool) -> Vec<String> {
+fn commands(found: &Found, will_shrink: bool) -> Vec<String> {
     let command = |verb| run_command(verb, found.drawn.scenario(), found.seed);
     let repeat = format!("  repeat   {}", command("run"));
     match will_shrink {
         false => vec![repeat, format!("  trace    {} --why", command("trace"))],
         // Shrinking servers takes minutes, for which the user may not wait.
-        true if entry.kind().shrinks_by_time => vec![repeat],
+        true if found.drawn.kind().shrinks_by_time => vec![repeat],
         true => vec![format!("  seed     {}", found.seed)],
     }
 }

@@ -69,8 +69,9 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     };
 
     let format = if args.json { TraceFormat::Json } else { args.format };
-    let selects_lines = args.verbose || args.facts || !args.about.is_empty();
-    let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !selects_lines) {
+    // The steps of a server say little without its system calls.
+    let wants_lines = args.verbose || args.facts || !args.about.is_empty() || ready.kind().has_places;
+    let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !wants_lines) {
         Some(why) => in_words(&Teller::of(recording, why.correction.as_ref()), &shown, (entry, &*ready), &finished),
         None => formatted(format, &shown, (&scenario, seed, &finished), &ready.harness())?,
     };
