@@ -33,7 +33,7 @@ pub trait Replay: Send + Sync {
     fn play_without_bugs(&self, _kept: &[usize], _record: bool) -> Option<Replayed> {
         None
     }
-    /// From now on, lets steps use other messages in place of those that are missing. See [`Playing::is_loose`].
+    /// Lets later plays deliver a similar message if the recorded one was never sent. See [`Playing::is_loose`].
     fn loosen(&mut self) {}
 }
 
