@@ -239,6 +239,10 @@ impl AnySteps {
                 if run.cluster.judge.violation.is_some() {
                     break;
                 }
+                // The choices of the first step follow those of the starts, so they are waiting already.
+                if *index > 0 {
+                    choose(&self.script.lines[self.units[*index].choices.clone()], &mut run.cluster);
+                }
                 if self.play_unit(&self.units[*index], playing.is_loose, run) {
                     steps.push(*index);
                 }
@@ -256,7 +260,6 @@ impl AnySteps {
         if self.keeps_time {
             run.cluster.now = run.cluster.now.max(unit.at);
         }
-        choose(&self.script.lines[unit.choices.clone()], &mut run.cluster);
         let what = &self.script.lines[unit.line].what;
         let found = unit.origin.zip(run.transport.origins.as_mut()).map(|(at, all)| all.find(at, what, is_loose));
         let renamed = match (what, found) {
