@@ -41,11 +41,15 @@ pub struct Server {
 /// Returns a replica with at least this version. If its checksum is wrong, deletes it instead.
 pub fn verified((chunk, version): Versioned, cx: Cx) -> Option<Replica> {
     let replica = cx.stable().replicas.get(&chunk).filter(|replica| replica.version >= version)?;
-    if replica.checksum == Digest::fingerprint(&replica.blocks) {
+    if is_intact(replica) {
         return Some(replica.clone());
     }
     cx.write(Change::Drop { chunk, corrupt: true });
     None
+}
+
+fn is_intact(replica: &Replica) -> bool {
+    replica.checksum == Digest::fingerprint(&replica.blocks)
 }
 
 impl Server {
@@ -120,8 +124,9 @@ impl Server {
     }
 
     pub fn send_clone(&mut self, chunk: Versioned, cx: Cx) {
-        let unchecked =
-            cx.stable().replicas.get(&chunk.0).filter(|_| cx.config().bugs.makes(Bug::CloneNotVerified)).cloned();
+        let is_unchecked =
+            |replica: &&Replica| cx.config().bugs.makes_if(Bug::CloneNotVerified, || !is_intact(replica));
+        let unchecked = cx.stable().replicas.get(&chunk.0).filter(is_unchecked).cloned();
         let source = unchecked.or_else(|| verified(chunk, cx)).filter(|replica| replica.version == chunk.1);
         if let Some(((target, master), Replica { blocks, .. })) = self.clones.remove(&chunk).zip(source) {
             cx.send(target, Message::Server(ToServer::Clone { chunk, blocks, master }));

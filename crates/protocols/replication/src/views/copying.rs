@@ -127,21 +127,22 @@ impl<L: Layout> Server<L> {
     /// Commits what all needed servers have on disk, if this server is the one that commits.
     pub(super) fn advance(&mut self, cx: Cx<'_, '_, L>) {
         let (me, view, last) = (cx.id(), &cx.stable().view, cx.stable().log.last_index());
-        let commits =
-            L::committer(view) == me || L::makes_if(cx.config(), Mistake::CommittedByAnyone, || last > self.commit);
-        let shared = L::shared(cx.config());
-        if !commits || !self.is_joined() {
-            return;
-        }
-        let progress = &self.copies.progress;
+        let (shared, progress) = (L::shared(cx.config()), &self.copies.progress);
         let dropped = |server: &NodeId| {
             let Progress { missed, matched, .. } = progress[server.index()];
             missed >= shared.misses && L::makes_if(cx.config(), Mistake::BackupDropped, || matched < last)
         };
-        let others = self.copies.needed.nodes().filter(|server| !dropped(server));
-        let by_all = others.map(|server| progress[server.index()].matched).min();
+        let copied = || {
+            let others = self.copies.needed.nodes().filter(|server| !dropped(server));
+            others.map(|server| progress[server.index()].matched).min().unwrap_or(last).min(last)
+        };
+
+        let is_hasty = || L::makes_if(cx.config(), Mistake::CommittedByAnyone, || copied() > self.commit);
+        if !self.is_joined() || L::committer(view) != me && !is_hasty() {
+            return;
+        }
         if view.in_sync.len() as u32 >= shared.min_in_sync {
-            self.commit_to(by_all.unwrap_or(last).min(last), cx);
+            self.commit_to(copied(), cx);
         }
         let answered = self.answered_up_to(cx);
         self.execute_up_to(answered, cx);
@@ -161,8 +162,8 @@ impl<L: Layout> Server<L> {
         let is_silent = |server: NodeId| copied_by.contains(&server) && progress[server.index()].missed >= most;
         let is_ready = |server: &NodeId| {
             let Progress { next, matched, .. } = progress[server.index()];
-            let known = matched >= commit || L::makes(cx.config(), Mistake::AddedTooEarly);
-            next.is_some() && known && (matched >= *began || L::makes(cx.config(), Mistake::OldCommitTrusted))
+            let is_known = || matched >= commit || L::makes(cx.config(), Mistake::AddedTooEarly);
+            next.is_some() && is_known() && (matched >= *began || L::makes(cx.config(), Mistake::OldCommitTrusted))
         };
         let mut wanted = view.without(is_silent);
         let others = copied_by.iter().copied().filter(|server| !view.in_sync.contains(server) && !is_silent(*server));
