@@ -13,6 +13,12 @@ fn with_faults(command: &[&str], protocol: &str, faults: &Value) -> Ran {
 }
 
 #[test]
+fn a_missing_number_of_nodes_does_not_make_a_role_unknown() {
+    let ran = splitbrain(&["run", &path(r#"{ "protocol": "2pc", "faults": ["crash coordinator when Prepared"] }"#)]);
+    assert!(ran.err.contains("missing key `nodes`") && !ran.err.contains("unknown name"), "{}", ran.err);
+}
+
+#[test]
 fn a_sentence_and_a_flat_object_mean_the_usual_form() {
     let links = |shape, network| json!({ "degrade": { "at": "1s", "shape": shape, "network": network } });
     let partition = |shape| json!({ "partition": { "at": "1s", "shape": shape } });

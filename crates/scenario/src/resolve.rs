@@ -66,6 +66,16 @@ impl Scenario {
         found.extend(repairs::useless_recovery(&self.file).filter(|_| self.is_valid()));
     }
 
+    /// Drops what seemed wrong with the faults that only the protocol can read. It needs the nodes to name them.
+    pub(crate) fn skip_pending_faults(&mut self) {
+        self.forget_problems_of(&belongs_to(&self.unresolved.faults));
+    }
+
+    fn forget_problems_of(&mut self, is_pending: &dyn Fn(&str) -> bool) {
+        // A duplicate key has its position already, and stays an error.
+        self.problems.retain(|problem| problem.at.is_some() || !is_pending(&problem.key));
+    }
+
     fn read_pending_faults(&mut self, protocol: &ProtocolType) {
         let (file, pending) = (&self.file, std::mem::take(&mut self.unresolved.faults));
         let mut complete = file.clone();
@@ -80,10 +90,8 @@ impl Scenario {
         let names = Vec::from_iter(zones.chain(roles_in(protocol, &complete)));
         let cluster = Cluster::of_protocol(&names, protocol, &harness, &complete);
 
-        // A duplicate key has its position already, and stays an error.
-        let places: SortedSet<String> = pending.iter().map(|fault| format!("faults[{}]", fault.place)).collect();
-        let is_pending = |key: &str| key.find(']').is_some_and(|end| places.contains(&key[..=end].to_owned()));
-        self.problems.retain(|problem| problem.at.is_some() || !is_pending(&problem.key));
+        let is_pending = belongs_to(&pending);
+        self.forget_problems_of(&is_pending);
         self.remarks.retain(|remark| !is_pending(&remark.key));
         self.broken.retain(|key| !is_pending(key));
 
@@ -106,6 +114,12 @@ impl Scenario {
         check::of_faults(&self.file, &mut of_faults);
         self.problems.extend(of_faults.into_iter().filter(|problem| is_pending(&problem.key)));
     }
+}
+
+/// Returns a test of whether a key lies in one of these faults.
+fn belongs_to(faults: &[PendingFault]) -> impl Fn(&str) -> bool + use<> {
+    let places: SortedSet<String> = faults.iter().map(|fault| format!("faults[{}]", fault.place)).collect();
+    move |key| key.find(']').is_some_and(|end| places.contains(&key[..=end].to_owned()))
 }
 
 /// A simulated node has no processes. Only its connections can show whether its machine has survived.
