@@ -172,6 +172,35 @@ impl Explanation {
     }
 }
 
+/// Returns at most `most` of these lines: the beginnings of the steps with the first faults, and of the last steps.
+pub fn abridged<'r>(lines: &[&'r Line], most: usize) -> Vec<&'r Line> {
+    if lines.len() <= most {
+        return lines.to_vec();
+    }
+    let steps = lines.chunk_by(|_, next| !trace::begins_step(&next.what));
+    let steps: Vec<&[&Line]> = steps.map(|step| &step[..step.len().min(most / 4)]).collect();
+
+    // A failpoint has the number of the step that reaches it.
+    let faults = lines.iter().filter(|line| line.time > Nanos::ZERO && is_fault(&line.what));
+    let struck: SortedSet<u64> = faults.map(|line| line.step).collect();
+    let mut first = (0..steps.len()).filter(|place| struck.contains(&steps[*place][0].step));
+
+    let (mut kept, mut used) = (SortedSet::new(), 0);
+    for (places, limit) in
+        [(&mut first as &mut dyn Iterator<Item = usize>, most / 2), (&mut (0..steps.len()).rev(), most)]
+    {
+        for place in places {
+            let more = if kept.contains(&place) { 0 } else { steps[place].len() };
+            if used + more > limit {
+                break;
+            }
+            used += more;
+            kept.insert(place);
+        }
+    }
+    kept.into_iter().flat_map(|place| steps[place]).copied().collect()
+}
+
 /// Returns the step that sent the answer with which a history became wrong. Without the other steps, a later request
 /// can get the wrong answer instead, so the needed steps may lack this one.
 fn last_answer(summary: &Summary, recording: &Recording) -> Option<usize> {
@@ -273,4 +302,25 @@ fn longest_pause(lines: &[Line]) -> Option<(Nanos, usize)> {
         [0].into_iter().chain((0..lines.len()).filter(is_answer)).chain(lines.len().checked_sub(1)).collect();
     let longest = ends.windows(2).max_by_key(|pair| lines[pair[1]].time - lines[pair[0]].time)?;
     Some((lines[longest[0]].time, longest[1]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_engine::observe::trace::FaultNote;
+
+    #[test]
+    fn an_abridged_trace_keeps_an_early_fault_and_the_end() {
+        let mut recording = Recording::default();
+        for step in 1..=200 {
+            recording.add(Nanos(step), step, None, TraceEvent::Fired { timer: "work".to_owned() });
+            if step == 7 {
+                recording.add(Nanos(step), step, None, TraceEvent::Fault { note: FaultNote::Remark(String::new()) });
+            }
+        }
+
+        let lines: Vec<&Line> = recording.lines.iter().collect();
+        let steps: Vec<u64> = abridged(&lines, 6).iter().map(|line| line.step).collect();
+        assert_eq!(steps, [7, 7, 197, 198, 199, 200]);
+    }
 }

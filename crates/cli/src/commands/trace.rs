@@ -23,7 +23,7 @@ use splitbrain_report::run::{command, conclusions};
 use splitbrain_report::selection::Selection;
 use splitbrain_report::shrunk::aliases;
 use splitbrain_report::told::Teller;
-use splitbrain_report::why::{BUDGET, Why};
+use splitbrain_report::why::{BUDGET, Why, abridged};
 use splitbrain_report::{story, table::count, table::number, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
 
@@ -69,11 +69,13 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     };
 
     let format = if args.json { TraceFormat::Json } else { args.format };
-    // The steps of a server say little without its system calls.
-    let wants_lines = args.verbose || args.facts || !args.about.is_empty() || ready.kind().has_places;
+    let wants_lines = args.verbose || args.facts || !args.about.is_empty();
+    let run = (&scenario, seed, &finished);
     let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !wants_lines) {
+        // The steps of a server say little without its system calls.
+        Some(_) if ready.kind().has_places => formatted(format, &shown.shortened(), run, &ready.harness())?,
         Some(why) => in_words(&Teller::of(recording, why.correction.as_ref()), &shown, (entry, &*ready), &finished),
-        None => formatted(format, &shown, (&scenario, seed, &finished), &ready.harness())?,
+        None => formatted(format, &shown, run, &ready.harness())?,
     };
     match &args.out {
         Some(path) => write_files(&[NewFile::bytes(path.clone(), text.as_bytes())])?,
@@ -106,6 +108,9 @@ fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listeni
     Ok(if interrupt::is_set() { EXIT_CODE } else { finished.verdict.kind.exit_code() })
 }
 
+/// The number of lines that `--why` takes for its steps.
+const LINES_MAX: usize = 90;
+
 /// The selected lines of a trace.
 struct Shown<'r> {
     lines: Vec<&'r Line>,
@@ -114,6 +119,13 @@ struct Shown<'r> {
 }
 
 impl Shown<'_> {
+    /// Returns the part that fits on two screens.
+    fn shortened(&self) -> Self {
+        let cycle = self.cycle.as_ref().map(|(heading, lines)| (*heading, abridged(lines, LINES_MAX / 3)));
+        let room = LINES_MAX - cycle.as_ref().map_or(0, |(_, lines)| lines.len());
+        Shown { lines: abridged(&self.lines, room), cycle }
+    }
+
     fn all(&self) -> Vec<&Line> {
         self.lines.iter().chain(self.cycle.iter().flat_map(|(_, lines)| lines)).copied().collect()
     }
@@ -130,7 +142,6 @@ fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) ->
 
 /// Tells the steps of a failure on two screens at most.
 fn in_words(teller: &Teller, shown: &Shown, (entry, ready): (&Entry, &dyn Runnable), finished: &Finished) -> String {
-    const LINES_MAX: usize = 90;
     let told = |lines: &[&Line], most| story::text(teller, lines, ready.scenario().file.nodes, entry.bugs, most);
 
     let cycle = shown.cycle.iter().map(|(heading, lines)| [vec![(*heading).to_owned()], told(lines, LINES_MAX / 3)]);
