@@ -41,14 +41,18 @@ pub(crate) fn latency_line(requests: &Requests) -> Option<String> {
     let latencies = requests.latencies();
     let percentiles = PERCENTILES.map(|(name, percent)| format!("{name} {}", latency(&latencies, percent)));
     let line = format!("latency {}", percentiles.join(", "));
-    match (latencies.count(), latencies.unserved) {
-        (0, _) => None,
-        (_, 0) => Some(line),
-        (all, unserved) => {
-            let (unserved, all, end) = (number(unserved), number(all), requests.window.end.rounded());
-            Some(format!(
-                "{line}; {unserved} of the {all} until {end} had no success, and count as beyond the deadline"
-            ))
+    let (all, end) = (number(latencies.count()), requests.window.end.rounded());
+    let measured = match requests.window.start {
+        Nanos::ZERO => format!("the {all} until {end}"),
+        start => format!("the {all} from {} to {end}", start.rounded()),
+    };
+
+    match latencies.unserved {
+        _ if latencies.count() == 0 => None,
+        0 if latencies.count() == requests.rows.len() as u64 => Some(line),
+        0 => Some(format!("{line}, for {measured}")),
+        some => {
+            Some(format!("{line}; {} of {measured} had no success, and count as beyond the deadline", number(some)))
         }
     }
 }
