@@ -88,12 +88,30 @@ fn steps_have_no_debug_text_and_no_hashes() {
         "two-phase-commit/bugs/aborts-in-doubt",
         "hash-ring/bugs/no-wraparound",
         "hash-table/bugs/first-answer-taken",
+        "raft/bugs/vote-not-persisted",
+        "lock-service/bugs/not-listed-again",
+        "chain-replication/bugs/committed-before-tail",
     ] {
         let shrunk = in_folder(&folder("words"), &format!("shrink {bug}")).out;
         let steps = shrunk.split_once("\nsteps").unwrap().1.split_once("\nwritten").unwrap().0;
         let is_hash = |word: &str| word.len() > 12 && word.chars().all(|letter| letter.is_ascii_hexdigit());
         assert!(!steps.contains(" { ") && !steps.split([' ', ',']).any(is_hash), "{bug}: {steps}");
         assert!(steps.contains("MISTAKE"), "{bug}: {steps}");
+        // This entry only stands for a command of the lock service.
+        assert!(!(bug.starts_with("lock") && steps.contains("delete k1")), "{steps}");
+    }
+}
+
+/// These bugs are consulted in earlier steps too, and the map-reduce job begins with a random choice.
+#[test]
+fn the_first_mark_is_where_a_correct_node_differs() {
+    for bug in [
+        "chain-replication --bug committed-before-tail",
+        "file-system --bug clone-not-verified",
+        "map-reduce --bug output-appended-directly",
+    ] {
+        let hunted = in_folder(&folder("first-mark"), &format!("hunt {bug}")).out;
+        assert_eq!(step_with("MISTAKE", &hunted), step_with("INSTEAD", &hunted), "{hunted}");
     }
 }
 
@@ -129,6 +147,13 @@ fn counts_that_differ_name_their_periods() {
         "{}",
         ran.out
     );
+}
+
+#[test]
+fn a_latency_says_which_operations_it_covers() {
+    let text = r#"{ "protocol": "raft", "nodes": 3, "duration": "2s", "workload": { "clients": 1, "operations": 1 } }"#;
+    let ran = splitbrain(&["run", &file("latency-period", text), "--seed", "1"]);
+    assert!(!ran.value("clients").starts_with("1 operation") && ran.out.contains(", for the 1 until "), "{}", ran.out);
 }
 
 #[test]

@@ -135,7 +135,7 @@ fn a_message_ahead_of_its_fact_is_unannounced() {
     let mut search = two_phase(2, Config { tells_late: true, ..Config::default() });
     let found = violation(&search);
     assert_eq!(found.invariant, "unannounced");
-    assert_eq!(found.evidence, "n1 sends Abort, but Decided { commit: false } never happened at n1");
+    assert_eq!(found.evidence, "n1 sends Abort, but Decided (not commit) never happened at n1");
     assert_eq!(found.schedule, ["fire n1 abort"]);
     search.except = vec!["unannounced".to_owned()];
     assert!(explore(&search).complete());
@@ -158,7 +158,7 @@ fn a_count_on_disk_survives_a_crash() {
 fn a_count_in_memory_is_seen_as_it_is_sent() {
     let found = violation(&counter(CounterBug::KeepsInMemory));
     assert_eq!(found.invariant, "durable-before-send");
-    assert_eq!(found.evidence, "n1 sends Counted { count: 1 } to n2, but the count is not on disk");
+    assert_eq!(found.evidence, "n1 sends Counted (count 1) to n2, but the count is not on disk");
     assert_eq!(found.schedule, ["request n1 c1#1 1"]);
 }
 

@@ -10,6 +10,7 @@ use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_core::spec::pattern::{Pattern, ToJson};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::{cannot_be_required, endless_syncs, never_happened, unrequested};
+use splitbrain_engine::observe::plain::without_braces;
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt::{Debug, Display};
 
@@ -50,7 +51,8 @@ impl Broken {
 
     /// Describes a message that claims more than the disk of its sender contains.
     pub fn not_durable(node: NodeId, to: NodeId, message: &dyn Debug, why: &str) -> Self {
-        Broken { invariant: DURABLE_BEFORE_SEND, evidence: format!("{node} sends {message:?} to {to}, but {why}") }
+        let message = without_braces(&format!("{message:?}"));
+        Broken { invariant: DURABLE_BEFORE_SEND, evidence: format!("{node} sends {message} to {to}, but {why}") }
     }
 
     /// Describes a node that keeps writing lazily in response to its own lazy writes.

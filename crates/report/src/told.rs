@@ -1,12 +1,13 @@
 //! Tells the steps of a failure in the words of the paper, and marks those in which a planted bug takes effect.
 //!
-//! A protocol without such words gets the text of its trace.
+//! A protocol without such words gets the text of its trace, without braces and hashes.
 
 use crate::causes::lines_of;
 use crate::correction::Correction;
 use crate::trace;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{NodeId, PlantedBug, SortedMap, SortedSet};
+use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent, kind_of};
 
 /// The maximum number of characters in the text of an operation or a reply.
@@ -120,6 +121,7 @@ impl<'r> Teller<'r> {
     fn event(&self, line: usize) -> String {
         match (&self.recording.lines[line].what, self.recording.words_of(line)) {
             (TraceEvent::Delivered { from, .. }, Some(words)) => format!("<- {from} {words}"),
+            (what @ TraceEvent::Delivered { .. }, None) => without_braces(&trace::words(what)),
             (TraceEvent::Synced { lie: false, .. }, _) if self.has_words => "disk has synced".to_owned(),
             (what @ (TraceEvent::Answered { .. } | TraceEvent::Requested { .. }), _) => {
                 shortened(trace::words(what), LETTERS_MAX)
@@ -132,8 +134,8 @@ impl<'r> Teller<'r> {
     fn effect(&self, line: usize) -> Option<String> {
         let text = match (&self.recording.lines[line].what, self.recording.words_of(line)) {
             (TraceEvent::Fact { .. } | TraceEvent::Sent { .. }, Some(words)) => words.to_owned(),
-            (TraceEvent::Fact { fact, .. }, None) => fact.clone(),
-            (TraceEvent::Sent { text, .. }, None) => format!("sends {text}"),
+            (TraceEvent::Fact { fact, .. }, None) => without_braces(fact),
+            (TraceEvent::Sent { text, .. }, None) => format!("sends {}", without_braces(text)),
             (TraceEvent::Wrote { record, barrier: true }, _) => format!("syncs the record `{}`", kind_of(record)),
             (TraceEvent::Wrote { record, .. }, _) => format!("goes on without a sync of `{}`", kind_of(record)),
             (what @ TraceEvent::Replied { .. }, _) => shortened(trace::words(what), LETTERS_MAX),

@@ -44,8 +44,7 @@ fn a_message_that_presupposes_what_was_never_told_is_unannounced() {
     let asked = ["request n1 c1#1 1"];
     for disk in [Disk::Immediate, Disk::Synced] {
         let silent = perform(disk, &[&[Announce]], &asked, &[]);
-        let evidence =
-            "n1 sends Announcement(Decided { commit: true }) to n2, but Decided { commit: true } never happened";
+        let evidence = "n1 sends Announcement(Decided (commit)) to n2, but Decided (commit) never happened";
         assert_eq!(violation(&silent), Some(("unannounced", evidence)));
         let late = perform(disk, &[&[Announce, Decide]], &asked, &[]);
         assert_eq!(violation(&late).map(|(invariant, _)| invariant), Some("unannounced"));

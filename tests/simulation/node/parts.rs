@@ -155,7 +155,7 @@ fn a_host_that_mixes_up_storage_is_accused_as_it_sends() {
     let run = steps::<Crossed>(true, &TWO_LEADERS[..1], Config::default(), &[]);
     let (invariant, evidence) = violation(&run).expect("an accusation");
     assert_eq!(invariant, "durable-before-send");
-    let expected = "n1 sends g1_RequestVote { term: t1, last_index: i0, last_term: t0 } to n2, \
+    let expected = "n1 sends g1_RequestVote (term t1, last index i0, last term t0) to n2, \
                     but its term is not the one on its disk";
     assert_eq!(evidence, expected);
 }
@@ -175,7 +175,7 @@ fn a_bug_in_a_part_is_found() {
         "deliver n3->n2 g2_Vote#1",
     ];
     let run = steps::<Right>(true, &schedule, config(), &[]);
-    let expected = "n3 sends g2_Vote { term: t1, granted: true } to n1, but the vote is not on its disk";
+    let expected = "n3 sends g2_Vote (term t1, granted) to n1, but the vote is not on its disk";
     assert_eq!(violation(&run), Some(("durable-before-send", expected)));
     let run = steps::<Right>(true, &schedule, config(), &["durable-before-send"]);
     assert_eq!(violation(&run), Some(("election-safety", "in g2: two leaders in t1: n1 and n2")));

@@ -5,6 +5,7 @@ use crate::cluster::panics::Panic;
 use crate::faults::declared::Fault;
 use crate::faults::triggers::{Triggers, Watches};
 use crate::observe::coverage::Coverage;
+use crate::observe::plain::without_braces;
 use crate::observe::summary::{DiskLoss, Ending};
 use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{Digest, Nanos, NodeId, NotDurable, RequestId};
@@ -105,7 +106,7 @@ pub(crate) struct Outgoing<'m> {
 
 impl Outgoing<'_> {
     fn text(self) -> String {
-        format!("{:?} to {}", self.message, self.to)
+        without_braces(&format!("{:?} to {}", self.message, self.to))
     }
 }
 
@@ -326,7 +327,7 @@ pub fn unrequested(node: NodeId, request: RequestId) -> String {
 #[doc(hidden)]
 pub fn never_happened(node: NodeId, message: &str, fact: &dyn Debug, by: Option<NodeId>) -> String {
     let at = by.map_or_else(String::new, |node| format!(" at {node}"));
-    format!("{node} sends {message}, but {fact:?} never happened{at}")
+    without_braces(&format!("{node} sends {message}, but {fact:?} never happened{at}"))
 }
 
 /// Describes a message that requires a kind of fact for which the family does not track occurrences.

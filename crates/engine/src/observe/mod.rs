@@ -7,6 +7,7 @@ mod event;
 pub mod liveness;
 pub(crate) mod measures;
 pub(crate) mod message_names;
+pub mod plain;
 pub(crate) mod refusals;
 pub mod requests;
 pub mod service;

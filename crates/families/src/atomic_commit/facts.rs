@@ -267,8 +267,8 @@ impl FamilySpec for AtomicCommit {
         Some(Box::<super::picture::Sites>::default())
     }
 
-    fn fact_in_words(_: NodeId, fact: &CommitFact) -> Option<String> {
-        super::in_words::fact_in_words(fact)
+    fn fact_in_words(node: NodeId, fact: &CommitFact) -> Option<String> {
+        super::in_words::fact_in_words(node, fact)
     }
 
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {

@@ -1,9 +1,10 @@
 //! Says what a node does when it emits a fact, for the explanation of a failure.
 
 use super::{CommitFact, Decision};
+use splitbrain_core::node::NodeId;
 
 /// Returns an empty text for a fact that is routine.
-pub(super) fn fact_in_words(fact: &CommitFact) -> Option<String> {
+pub(super) fn fact_in_words(node: NodeId, fact: &CommitFact) -> Option<String> {
     Some(match fact {
         CommitFact::Configured { .. } => String::new(),
         CommitFact::Began { txn, .. } => format!("begins transaction {txn}"),
@@ -19,6 +20,7 @@ pub(super) fn fact_in_words(fact: &CommitFact) -> Option<String> {
         CommitFact::Finished { txn, decision: Decision::Commit, .. } => format!("commits {txn}"),
         CommitFact::Finished { txn, decision: Decision::Abort, .. } => format!("aborts {txn}"),
         CommitFact::Forgotten { txn } => format!("forgets {txn}"),
-        CommitFact::Promised { .. } | CommitFact::Accepted { .. } | CommitFact::Logged { .. } => return None,
+        CommitFact::Logged { fact, .. } => return fact.in_words_of_host(node),
+        CommitFact::Promised { .. } | CommitFact::Accepted { .. } => return None,
     })
 }

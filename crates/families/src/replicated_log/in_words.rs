@@ -32,6 +32,22 @@ pub(super) fn fact_in_words(node: NodeId, fact: &LogFact) -> Option<String> {
     })
 }
 
+impl LogFact {
+    /// Says what a node does in the log of another protocol. The entries there only stand for that protocol's commands,
+    /// and each group numbers its nodes from the first.
+    #[doc(hidden)]
+    pub fn in_words_of_host(&self, node: NodeId) -> Option<String> {
+        let (verb, index, entry) = match self {
+            LogFact::Appended { index, entry } => ("appends entry", index, entry),
+            LogFact::Accepted { index, entry } => ("accepts slot", index, entry),
+            LogFact::Decided { index, entry } => ("learns slot", index, entry),
+            LogFact::Voted { term, .. } => return Some(format!("votes in term {}", term.0)),
+            other => return fact_in_words(node, other),
+        };
+        Some(format!("{verb} {} (term {})", index.0, entry.term.0))
+    }
+}
+
 impl Entry {
     /// Returns a text such as `3 (term 2: c1#4 put k1 5)`.
     #[doc(hidden)]

@@ -245,6 +245,10 @@ impl FamilySpec for ShardedStore {
         None
     }
 
+    fn fact_in_words(node: NodeId, fact: &ShardFact) -> Option<String> {
+        fact.in_log()?.1.in_words_of_host(node)
+    }
+
     fn leads_group(fact: &ShardFact) -> Option<(u32, Leadership)> {
         let (group, fact) = fact.in_log()?;
         Some((group.0, ReplicatedLog::leads(&fact)?))

@@ -266,6 +266,11 @@ impl FamilySpec for ChunkedFiles {
         None
     }
 
+    fn fact_in_words(node: NodeId, fact: &FileFact) -> Option<String> {
+        let FileFact::Logged { fact } = fact else { return None };
+        fact.in_words_of_host(node)
+    }
+
     fn leads_group(fact: &FileFact) -> Option<(u32, Leadership)> {
         let FileFact::Logged { fact } = fact else { return None };
         Some((0, ReplicatedLog::leads(fact)?))

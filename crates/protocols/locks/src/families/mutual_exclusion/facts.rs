@@ -4,7 +4,7 @@ use crate::families::mutual_exclusion::invariants::INVARIANTS;
 use crate::families::mutual_exclusion::words::parse_op;
 use crate::families::mutual_exclusion::{Fence, Lessee, Lock, LockOracle, Op, Owner, Sections, Session, counts};
 use serde::Serialize;
-use splitbrain_core::node::{Family, Nanos, RequestId};
+use splitbrain_core::node::{Family, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
@@ -315,6 +315,11 @@ impl FamilySpec for MutualExclusion {
     }
     fn leads(_: &LockFact) -> Option<Leadership> {
         None
+    }
+
+    fn fact_in_words(node: NodeId, fact: &LockFact) -> Option<String> {
+        let LockFact::Logged { fact } = fact else { return None };
+        fact.in_words_of_host(node)
     }
 
     fn leads_group(fact: &LockFact) -> Option<(u32, Leadership)> {

@@ -186,6 +186,11 @@ impl FamilySpec for SharedObjects {
         None
     }
 
+    fn fact_in_words(node: NodeId, fact: &ObjectFact) -> Option<String> {
+        let ObjectFact::Logged { fact } = fact else { return None };
+        fact.in_words_of_host(node)
+    }
+
     fn leads_group(fact: &ObjectFact) -> Option<(u32, Leadership)> {
         let ObjectFact::Logged { fact } = fact else { return None };
         Some((0, ReplicatedLog::leads(fact)?))
