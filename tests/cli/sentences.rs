@@ -13,9 +13,12 @@ fn with_faults(command: &[&str], protocol: &str, faults: &Value) -> Ran {
 }
 
 #[test]
-fn a_missing_number_of_nodes_does_not_make_a_role_unknown() {
-    let ran = splitbrain(&["run", &path(r#"{ "protocol": "2pc", "faults": ["crash coordinator when Prepared"] }"#)]);
-    assert!(ran.err.contains("missing key `nodes`") && !ran.err.contains("unknown name"), "{}", ran.err);
+fn a_missing_key_does_not_make_a_role_unknown() {
+    for (mut scenario, missing) in [(json!({ "protocol": "2pc" }), "nodes"), (json!({ "nodes": 3 }), "protocol")] {
+        scenario["faults"] = json!(["crash coordinator when Prepared"]);
+        let err = splitbrain(&["run", &path(scenario.to_string())]).err;
+        assert!(err.contains(&format!("missing key `{missing}`")) && !err.contains("unknown name"), "{err}");
+    }
 }
 
 #[test]

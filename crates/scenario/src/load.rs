@@ -259,7 +259,7 @@ impl Scenario {
     /// be the cause.
     pub fn error(&self, more: Vec<Problem>) -> ScenarioError {
         let more = more.into_iter().take(PROBLEMS_MAX).filter(|problem| counts(problem, &self.broken));
-        let mut problems: Vec<Problem> = self.problems.iter().cloned().chain(more).collect();
+        let mut problems: Vec<Problem> = self.certain_problems().into_iter().chain(more).collect();
         if problems.len() > PROBLEMS_MAX + 1 {
             problems.truncate(PROBLEMS_MAX);
             let why = format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported");

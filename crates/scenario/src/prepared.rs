@@ -46,7 +46,6 @@ impl Prepared {
     pub fn of(protocol: &ProtocolType, mut scenario: Scenario) -> Result<Self, ScenarioError> {
         let mut found = Vec::new();
         if !scenario.has_nodes() {
-            scenario.skip_pending_faults();
             return Err(scenario.error(found));
         }
         if let Err(why) = check_catchers(protocol) {

@@ -66,14 +66,12 @@ impl Scenario {
         found.extend(repairs::useless_recovery(&self.file).filter(|_| self.is_valid()));
     }
 
-    /// Drops what seemed wrong with the faults that only the protocol can read. It needs the nodes to name them.
-    pub(crate) fn skip_pending_faults(&mut self) {
-        self.forget_problems_of(&belongs_to(&self.unresolved.faults));
-    }
-
-    fn forget_problems_of(&mut self, is_pending: &dyn Fn(&str) -> bool) {
-        // A duplicate key has its position already, and stays an error.
-        self.problems.retain(|problem| problem.at.is_some() || !is_pending(&problem.key));
+    /// Returns the problems that are certain. A fault may use names that only its protocol knows, given the nodes.
+    pub(crate) fn certain_problems(&self) -> Vec<Problem> {
+        let is_pending = belongs_to(&self.unresolved.faults);
+        let is_open = |problem: &&Problem| problem.at.is_none() && is_pending(&problem.key);
+        let lacks_names = !self.has_nodes() || self.broken.contains("protocol");
+        self.problems.iter().filter(|problem| !(lacks_names && is_open(problem))).cloned().collect()
     }
 
     fn read_pending_faults(&mut self, protocol: &ProtocolType) {
@@ -90,8 +88,9 @@ impl Scenario {
         let names = Vec::from_iter(zones.chain(roles_in(protocol, &complete)));
         let cluster = Cluster::of_protocol(&names, protocol, &harness, &complete);
 
+        // A duplicate key has its position already, and stays an error.
         let is_pending = belongs_to(&pending);
-        self.forget_problems_of(&is_pending);
+        self.problems.retain(|problem| problem.at.is_some() || !is_pending(&problem.key));
         self.remarks.retain(|remark| !is_pending(&remark.key));
         self.broken.retain(|key| !is_pending(key));
 
