@@ -157,6 +157,23 @@ fn a_latency_says_which_operations_it_covers() {
 }
 
 #[test]
+fn a_site_that_goes_against_the_decision_is_told_as_it_acts() {
+    let text = r#"{
+        "protocol": "three-phase-commit",
+        "nodes": 3,
+        "config": {"bugs": ["committable-aborts"]},
+        "faults": [{"crash": {"at": "343334817ns", "for": "972906756ns", "inside": {"after-writes": 2}, "target": "n1"}}],
+        "workload": {"bound": 1, "clients": 1, "deadline": "15s", "keys": 1, "operations": 5, "think": ["0s", "150ms"], "timeout": "75ms"},
+        "run": {"for": "651ms"},
+        "seed": 64,
+        "expect": {"holds": ["all", "in-due-time", "leader-kept"], "violates": "agreement"}
+    }"#;
+    let out = splitbrain(&["run", &file("against", text)]).out;
+    assert!(out.contains("s1 decided to abort t1.4") && out.contains("t1.4, until it aborts at"), "{out}");
+    assert!(out.contains("acknowledged writes lost: 1, if the run goes on"), "{out}");
+}
+
+#[test]
 fn a_rising_term_has_a_culprit_and_a_remedy() {
     for (fault, culprit) in [("leave n3 at 2s", "n3"), ("isolate n5 at 2s", "n5")] {
         let text = format!(r#"{{ "protocol": "raft", "nodes": 5, "duration": "20s", "faults": ["{fault}"] }}"#);

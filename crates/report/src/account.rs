@@ -27,6 +27,8 @@ pub struct Account {
     period: Option<Nanos>,
     /// The number of those summaries, which end the story.
     summaries: usize,
+    /// Whether the lost writes are those of a run that goes on after its violation.
+    pub(crate) counts_later_losses: bool,
     disruption: Option<Disruption>,
     /// The settings that end the disruption, as options, and how often the term then rises.
     remedy: Option<(String, u64)>,
@@ -66,6 +68,9 @@ impl Account {
             ran_out: summary.ran_out(story, file.run.length).filter(|_| is_whole && !file.workload.once),
             period: story.period().filter(|end| *end < summary.time),
             summaries: story.summaries().count(),
+            counts_later_losses: matches!(summary.ending, Ending::Violated(_))
+                && file.schedule.is_none()
+                && ready.kind().is_cheap_to_repeat,
             disruption: story.disruption(),
             remedy: None,
             mistakes: Vec::new(),

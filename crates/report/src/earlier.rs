@@ -3,6 +3,7 @@
 use crate::table::number;
 use splitbrain_core::node::SortedSet;
 use splitbrain_engine::observe::checks::Violation;
+use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 
 /// The maximum number of earlier steps shown.
@@ -42,7 +43,7 @@ pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String>
     best.drain(..best.len().saturating_sub(SHOWN));
 
     let in_words = |line: &Line| recording.words_of(recording.lines.element_offset(line)?).filter(|it| !it.is_empty());
-    best.iter().map(|(_, _, line, text)| sentence(line, in_words(line).unwrap_or(text))).collect()
+    best.iter().map(|(_, _, line, text)| sentence(line, &without_braces(in_words(line).unwrap_or(text)))).collect()
 }
 
 fn fact(line: &Line) -> Option<&str> {
@@ -120,7 +121,7 @@ mod tests {
             (39, 4, "Appended { index: i1, entry: [t1 noop] }"),
         ];
         let found = of(&facts, 39, 4, "two leaders in t1: n4 and n5");
-        assert_eq!(found, ["earlier, in step 35 at n4: Elected { term: t1 }"]);
+        assert_eq!(found, ["earlier, in step 35 at n4: Elected (term t1)"]);
     }
 
     #[test]
@@ -131,7 +132,7 @@ mod tests {
             (9, 2, "Accepted { index: i7, entry: [t5 noop] }"),
         ];
         let found = of(&facts, 9, 2, "n3 accepted [t5 noop] at i7, where [t4 c7#36 put k3 2] is chosen");
-        assert_eq!(found, ["earlier, in step 5 at n1: Accepted { index: i7, entry: [t4 c7#36 put k3 2] }"]);
+        assert_eq!(found, ["earlier, in step 5 at n1: Accepted (index i7, entry [t4 c7#36 put k3 2])"]);
         assert!(of(&facts, 9, 2, "n3 broke its word").is_empty());
     }
 }

@@ -5,6 +5,7 @@ use crate::table::{columns, count, number};
 use crate::twice;
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
@@ -70,7 +71,10 @@ pub fn text_with(
     section(&mut lines, "reached", reached(scenario, finished, verbose));
     section(&mut lines, "checked", checked(summary, verbose));
     lines.extend(crate::properties::table(&summary.sometimes, false));
-    let counted = summary.counted.iter().map(|(name, count)| format!("{name}: {}", number(*count)));
+    let counted = summary.counted.iter().map(|(name, count)| match *name {
+        LOST_WRITES if account.counts_later_losses => format!("{name}: {}, if the run goes on", number(*count)),
+        _ => format!("{name}: {}", number(*count)),
+    });
     section(&mut lines, "counted", counted.collect());
     if let Some((model, Some(evidence))) = &summary.stronger {
         let steps = evidence.split("; ").map(|step| format!("  {step}"));

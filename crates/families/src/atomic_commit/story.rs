@@ -16,20 +16,29 @@ struct Transaction {
     /// The sites that have not voted.
     silent: SortedSet<Site>,
     first_prepared: Option<Moment>,
-    /// The sites that have waited too long for the decision, and when each has carried it out.
-    blocked: SortedMap<Site, Option<Moment>>,
+    /// The sites that have waited too long for the decision, and how each has ended its wait.
+    blocked: SortedMap<Site, Option<End>>,
     has_timed_out: bool,
     has_veto: bool,
     decision: Option<Decision>,
 }
 
+/// The moment at which a site carries out a decision. With a bug, that need not be the coordinator's.
+#[derive(Clone, Copy)]
+struct End {
+    at: Moment,
+    decision: Decision,
+}
+
 impl Transaction {
     fn doubt(&self, txn: Txn) -> Option<Sentence> {
-        let ends: Option<Vec<Moment>> = self.blocked.values().copied().collect();
-        let end = match (ends, self.decision) {
-            (Some(ends), Some(Decision::Commit)) => format!("until it commits at {}", ends.iter().max()?),
-            (Some(ends), _) => format!("until it aborts at {}", ends.iter().max()?),
-            (None, _) => "until the run ends".to_owned(),
+        let ends: Option<Vec<End>> = self.blocked.values().copied().collect();
+        let end = match ends {
+            Some(ends) => match ends.into_iter().max_by_key(|end| end.at)? {
+                End { at, decision: Decision::Commit } => format!("until it commits at {at}"),
+                End { at, decision: Decision::Abort } => format!("until it aborts at {at}"),
+            },
+            None => "until the run ends".to_owned(),
         };
         let (sites, verb) = (some_of(self.blocked.keys()), by_number(self.blocked.len(), "is", "are"));
         Some(Sentence::event(self.first_prepared?, format!("{sites} {verb} blocked, in doubt about {txn}, {end}")))
@@ -81,7 +90,7 @@ impl Narrator<AtomicCommit> for Outcomes {
             CommitFact::Finished { site, txn, decision } => {
                 self.of(txn).decision.get_or_insert(decision);
                 if let Some(end) = self.of(txn).blocked.get_mut(&site) {
-                    end.get_or_insert(now);
+                    end.get_or_insert(End { at: now, decision });
                 }
             }
             _ => {}

@@ -56,7 +56,11 @@ pub(super) fn clients(scenario: &Scenario, finished: &Finished, account: &Accoun
     }
     let (gap, since) = clients.longest_gap;
     if gap > Nanos::ZERO {
-        lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
+        let end = table.window.end;
+        let limit =
+            (since + gap == end && end < summary.time).then(|| format!("; this counts until {}", end.rounded()));
+        let limit = limit.unwrap_or_default();
+        lines.push(format!("longest time without progress {}, {}{limit}", gap.rounded(), starting(since)));
     }
     let downtime = table.downtime();
     if downtime > gap {

@@ -10,7 +10,7 @@ pub(super) fn remark_on(node: NodeId, fact: &VersionFact) -> Option<Remark> {
             Remark::about(target, format!("{target} is silent, so other nodes keep hints for it"))
         }
         VersionFact::HandedOff { target, .. } => {
-            Remark::about(target, format!("the hints for {target} are handed off"))
+            Remark::about(target, format!("other nodes consider the hints for {target} handed off, and delete them"))
         }
         VersionFact::Adopted { epoch, members } => {
             Remark::once(format!("ring {epoch} has the members {}", some_of(members)))
