@@ -162,8 +162,13 @@ fn a_site_that_goes_against_the_decision_is_told_as_it_acts() {
         "protocol": "three-phase-commit",
         "nodes": 3,
         "config": {"bugs": ["committable-aborts"]},
-        "faults": [{"crash": {"at": "343334817ns", "for": "972906756ns", "inside": {"after-writes": 2}, "target": "n1"}}],
-        "workload": {"bound": 1, "clients": 1, "deadline": "15s", "keys": 1, "operations": 5, "think": ["0s", "150ms"], "timeout": "75ms"},
+        "faults": [
+            {"crash": {"at": "343334817ns", "for": "972906756ns", "inside": {"after-writes": 2}, "target": "n1"}}
+        ],
+        "workload": {
+            "bound": 1, "clients": 1, "keys": 1, "operations": 5,
+            "deadline": "15s", "think": ["0s", "150ms"], "timeout": "75ms"
+        },
         "run": {"for": "651ms"},
         "seed": 64,
         "expect": {"holds": ["all", "in-due-time", "leader-kept"], "violates": "agreement"}
