@@ -60,6 +60,13 @@ fn operation(process: u32, f: &str, value: Value) -> [(u32, &str, &str, Value); 
     [(process, "invoke", f, value.clone()), (process, "ok", f, value)]
 }
 
+/// Raft without pre-votes promises nothing here.
+#[test]
+fn a_deaf_candidate_that_wins_every_vote_suspends_the_limits() {
+    let report = passes("run", "hasty-candidate", &[]).out;
+    assert!(report.contains("terms without winning them") && report.contains("without a leader 11."), "{report}");
+}
+
 #[test]
 fn a_server_of_a_chain_may_delete_what_the_head_has_and_its_predecessor_lacks() {
     let trace = trace("predecessor-lacks-entry", &[]);

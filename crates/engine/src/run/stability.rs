@@ -29,7 +29,8 @@ impl World<'_> {
         self.end_stable_period();
         let now = self.cluster.now;
         let affects_any = self.transport.network.is_changed() || !self.transport.client_cuts.is_empty();
-        let conditions = if affects_any { Vec::new() } else { self.conditions() };
+        let hasty = self.hasty_candidates();
+        let conditions = if affects_any { Vec::new() } else { self.conditions(&hasty) };
 
         let network = &self.transport.network;
         let oracle = self.nodes.oracle();
@@ -120,8 +121,29 @@ impl World<'_> {
         }
     }
 
+    /// Returns the nodes with a fast clock that may be up to date. If such a node is deaf, it asks for votes before any
+    /// other node, gets them all, and never learns of it. Only a leader that it has missed makes it harmless.
+    fn hasty_candidates(&mut self) -> Vec<NodeId> {
+        let nodes = if self.setup.deaf_are_harmless { self.setup.nodes } else { 0 };
+        let (elected, before) = (self.transport.last_election(), std::mem::take(&mut self.deaf_since));
+        let mut hasty: Vec<NodeId> =
+            NodeId::all(nodes).filter(|id| self.transport.clocks[id.index()].clock.ppm() > 0).collect();
+
+        hasty.retain(|id| {
+            if !NodeId::all(nodes).all(|other| other == *id || self.transport.network.would_cut(other, *id)) {
+                return true;
+            }
+            let since = before.get(id).copied().unwrap_or(elected);
+            self.deaf_since.insert(*id, since);
+
+            let alone: Vec<bool> = NodeId::all(nodes).map(|other| other == *id).collect();
+            since == elected || self.ask_oracle(|oracle| oracle.backlog(&alone)).missing == 0
+        });
+        hasty
+    }
+
     /// Returns the condition of each node.
-    fn conditions(&self) -> Vec<Condition> {
+    fn conditions(&self, hasty: &[NodeId]) -> Vec<Condition> {
         let well = |id: NodeId| {
             let held = self.transport.holds.touches(id);
             let clock = self.transport.clocks[id.index()].clock;
@@ -133,7 +155,7 @@ impl World<'_> {
         let condition = |id| Condition {
             up: self.cluster.is_up(id),
             well: well(id),
-            harmless_if_deaf: self.setup.deaf_are_harmless || self.transport.is_ignored(id),
+            harmless_if_deaf: self.setup.deaf_are_harmless && !hasty.contains(&id) || self.transport.is_ignored(id),
         };
         NodeId::all(self.setup.nodes).map(condition).collect()
     }

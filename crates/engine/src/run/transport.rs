@@ -166,6 +166,10 @@ impl TimedTransport {
         self.leader().zip(self.led_since)
     }
 
+    pub fn last_election(&self) -> Option<Nanos> {
+        self.led_since
+    }
+
     /// Returns whether a node still leads an earlier term, and the protocol promises to ignore it.
     pub fn is_ignored(&self, node: NodeId) -> bool {
         self.ignores_deposed_leaders && (1..self.highest).contains(&self.leads[node.index()])

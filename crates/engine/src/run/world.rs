@@ -18,7 +18,7 @@ use crate::run::faults::Agenda;
 use crate::run::inbox::Inboxes;
 use crate::run::{Setup, TimedTransport};
 use splitbrain_core::node::failpoints::Failpoints;
-use splitbrain_core::node::{Harness, Nanos, NodeId, Revision, external};
+use splitbrain_core::node::{Harness, Nanos, NodeId, Revision, SortedMap, external};
 use splitbrain_core::spec::outline::Outline;
 use std::cell::RefMut;
 use std::rc::Rc;
@@ -34,6 +34,8 @@ pub(crate) struct World<'s> {
     pub transport: TimedTransport,
     pub clients: Clients,
     pub agenda: Agenda<'s>,
+    /// For each deaf node with a fast clock, the time of the last election that it could hear of.
+    pub deaf_since: SortedMap<NodeId, Option<Nanos>>,
 }
 
 impl<'s> World<'s> {
@@ -70,7 +72,18 @@ impl<'s> World<'s> {
         cluster.revision = revision;
 
         let inboxes = Inboxes::new(setup.nodes, setup.seed, revision);
-        World { setup, harness, members, cluster, nodes, inboxes, transport, clients, agenda }
+        World {
+            setup,
+            harness,
+            members,
+            cluster,
+            nodes,
+            inboxes,
+            transport,
+            clients,
+            agenda,
+            deaf_since: Default::default(),
+        }
     }
 
     /// Starts the nodes, queues the planned faults, and starts the clients.
