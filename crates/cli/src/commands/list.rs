@@ -156,6 +156,7 @@ fn faults() -> Vec<String> {
         ("when", "the fact after which the fault happens once: `Elected x2` is the second election"),
         ("whenever", "the fact after which the fault happens every time; with `x3`, every third time"),
         ("after", "the delay between the fact and the fault"),
+        ("cooldown", "the time after a fact of `whenever` in which further facts cause nothing"),
         ("chance", "the probability of each occurrence"),
         ("seeds", "the share of the seeds that have this fault"),
         ("for", "the duration, or `forever` for a permanent fault; by default, until the fault phase ends"),

@@ -78,6 +78,9 @@ impl Fault {
                 return Err((key, "found 0, so the fault would never occur: expected more, up to 1".to_owned()));
             }
         }
+        if timing.cooldown.is_some() && timing.whenever.is_none() {
+            return Err(("cooldown", "only a fault with `whenever` has a `cooldown`".to_owned()));
+        }
         if timing.after.is_some() && timing.reacts_to().is_none() {
             return Err(("after", "only a fault with `when` or `whenever` has an `after`".to_owned()));
         }

@@ -102,6 +102,9 @@ macro_rules! fault_kinds {
                     /// The delay after the fact of `when` or `whenever`.
                     #[serde(default, skip_serializing_if = "Option::is_none")]
                     after: Option<Span>,
+                    /// The time after a fact of `whenever` in which further facts cause nothing.
+                    #[serde(default, skip_serializing_if = "Option::is_none")]
+                    cooldown: Option<Nanos>,
                     /// The share of seeds in which the fault exists, from 0 to 1. Default: all seeds.
                     #[serde(default, skip_serializing_if = "Option::is_none")]
                     seeds: Option<Chance>,
@@ -131,11 +134,12 @@ macro_rules! fault_kinds {
                 fn from(written: Written) -> Fault {
                     let fault = match written { $(
                         Written::$kind($kind {
-                            name, at, every, when, whenever, by, after, seeds, chance, length, $($target,)? $($key),*
+                            name, at, every, when, whenever, by, after, cooldown, seeds, chance, length,
+                            $($target,)? $($key),*
                         }) => Fault {
                             name,
                             timing: Timing {
-                                at, when, whenever, after, seeds, chance,
+                                at, when, whenever, after, cooldown, seeds, chance,
                                 by: by.filter(|by| *by != Target::All),
                                 ..Timing::drawn(every, length)
                             },
@@ -151,10 +155,10 @@ macro_rules! fault_kinds {
                 fn from(Fault { name, timing, target, kind }: Fault) -> Written {
                     let every = timing.every.map(|time| Drawn { time, spread: timing.spread_of_every });
                     let length = timing.length.map(|time| Drawn { time, spread: timing.spread_of_length });
-                    let Timing { at, when, whenever, by, after, seeds, chance, .. } = timing;
+                    let Timing { at, when, whenever, by, after, cooldown, seeds, chance, .. } = timing;
                     match kind { $(
                         Kind::$kind(super::$kind { $($key),* }) => Written::$kind($kind {
-                            name, at, every, when, whenever, by, after, seeds, chance, length,
+                            name, at, every, when, whenever, by, after, cooldown, seeds, chance, length,
                             $($target: target.expect("a fault of nodes has a target"),)? $($key),*
                         }),
                     )* }

@@ -24,6 +24,8 @@ pub struct Timing {
     pub by: Option<Target>,
     /// The delay after the fact.
     pub after: Option<Span>,
+    /// The time after a fact of `whenever` in which further facts cause nothing.
+    pub cooldown: Option<Nanos>,
     /// The share of seeds in which the fault exists. `None` means all.
     pub seeds: Option<Chance>,
     /// The probability of each occurrence. `None` means 1.

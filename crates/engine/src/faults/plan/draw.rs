@@ -27,6 +27,8 @@ pub struct Draws {
     streams: Vec<(u64, Stream)>,
     /// The number of occurrences drawn so far for each fault.
     drawn: Vec<u64>,
+    /// The time from which each fault reacts to facts again.
+    cool_at: Vec<Nanos>,
     /// Whether each fault is left out for this seed.
     absent: Vec<bool>,
     /// Whether the keys of the streams order the faults of one instant, as in earlier releases.
@@ -81,7 +83,8 @@ impl Draws {
             fault.timing.seeds.is_some_and(|share| !happens(share, &mut stream.part(part::ABSENT)))
         };
         let absent = faults.iter().zip(&streams).map(absent).collect();
-        Draws { nodes, has_leaders, run_for, streams, drawn: vec![0; faults.len()], absent, orders_by_key: false }
+        let (drawn, cool_at) = (vec![0; faults.len()], vec![Nanos::ZERO; faults.len()]);
+        Draws { nodes, has_leaders, run_for, streams, drawn, cool_at, absent, orders_by_key: false }
     }
 
     /// Draws all occurrences that are known before the run, in chronological order. Occurrences at the same time are
@@ -149,9 +152,11 @@ impl Draws {
     /// prevents it.
     pub fn reacting(&mut self, place: usize, fault: &Fault, now: Nanos, emitter: NodeId) -> Option<Planned> {
         let is_early = |from| now < self.streams[place].1.part(part::FROM).within(from);
-        if self.absent[place] || fault.timing.at.is_some_and(is_early) {
+        if self.absent[place] || now < self.cool_at[place] || fault.timing.at.is_some_and(is_early) {
             return None;
         }
+        self.cool_at[place] = now + fault.timing.cooldown.unwrap_or_default();
+
         let after = fault.timing.after;
         let planned = self.occurrence(place, fault, |time| now + after.map_or(Nanos::ZERO, |after| time.within(after)));
         let planned = planned.filter(|planned| planned.at < self.run_for)?;
