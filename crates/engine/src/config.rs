@@ -219,6 +219,10 @@ pub struct WorkloadConfig {
     pub deadline: Nanos,
     /// The pause between two operations of a client.
     pub think: Span,
+    /// Lets the clients go quiet after eight operations without a fault or an election: they pause for up to this time,
+    /// again and again, and begin an operation after one pause in eight. They wake just before a planned fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quiet: Option<Nanos>,
     /// The probability that a client begins an operation at a random node. Otherwise the client stays with the node
     /// that answered last, so it rarely reaches a node that other clients avoid.
     #[serde(skip_serializing_if = "Chance::is_never")]
@@ -255,6 +259,11 @@ impl WorkloadConfig {
     pub fn is_open(&self) -> bool {
         self.rate.is_some() || self.arrivals.is_some()
     }
+
+    /// Returns whether the clients decide when their operations begin.
+    pub fn has_pauses(&self) -> bool {
+        !self.is_open() && !self.once && self.script.is_none()
+    }
 }
 
 /// A Poisson process of operations, or of bursts of them.
@@ -288,6 +297,7 @@ impl Default for WorkloadConfig {
             backoff: Span::new(Nanos::from_millis(10), Nanos::from_millis(50)),
             deadline: Nanos::from_secs(5),
             think: Nanos::ZERO.into(),
+            quiet: None,
             roam: Chance::NEVER,
             bound: 0,
             zones: Vec::new(),

@@ -24,6 +24,7 @@ impl ScenarioFile {
         self.workload.deadline = deadline;
         self.workload.operations = usual.operations;
         self.workload.think = usual.think;
+        self.workload.quiet = usual.quiet;
     }
 
     /// Returns the time at which the faults end. They stay until the last request of an open load is due.

@@ -48,6 +48,9 @@ impl Prepared {
         if file.workload.rate.is_some() && file.workload.think.max > Nanos::ZERO {
             warnings.push(self.without_effect("workload.think", "`workload.rate` says when requests arrive"));
         }
+        if is_written && file.workload.quiet.is_some() && !file.workload.has_pauses() {
+            warnings.push(self.without_effect("workload.quiet", "these clients do not choose when they begin"));
+        }
         if is_written && self.has_idle_clients() {
             warnings.push(self.without_effect("workload.clients", "`workload.rate` replaces the clients"));
         }

@@ -47,7 +47,7 @@ pub struct WorkloadConfig {
 
 convert_struct!(WorkloadConfig = inner::WorkloadConfig {
     clients, operations, keys, mix, timeout, backoff, deadline, think, roam, bound, arrivals, script; ;
-    rate, warm_up, zones, once
+    rate, warm_up, zones, once, quiet
 });
 
 impl Default for WorkloadConfig {

@@ -156,6 +156,7 @@ impl Released for Scenario {
         // The released file has no room for later keys.
         inner.file = self.file.to_inner();
         inner.file.workload.once = self.inner.file.workload.once;
+        inner.file.workload.quiet = self.inner.file.workload.quiet;
         inner.file.workload.rate = self.inner.file.workload.rate;
         inner.file.workload.warm_up = self.inner.file.workload.warm_up;
         inner.file.workload.zones.clone_from(&self.inner.file.workload.zones);

@@ -26,6 +26,7 @@ mod attempts;
 mod client;
 mod guests;
 mod open_load;
+mod quiet;
 mod read_back;
 mod script;
 mod settling;
@@ -34,6 +35,7 @@ mod weights;
 
 use client::{Client, Open, Rotation};
 pub(crate) use open_load::OpenLoad;
+use quiet::Quiet;
 
 /// What the engine must do next for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +92,7 @@ pub(crate) struct Clients {
     /// Whether each client stays with its node even after the faults.
     are_local: bool,
     open_load: Option<OpenLoad>,
+    quiet: Option<Quiet>,
     pub operations: Rc<dyn Operations>,
     clients: Vec<Client>,
     /// Whether the faults have ended. Clients may then exceed the configured number of operations.
@@ -173,6 +176,7 @@ impl Clients {
             has_copies: false,
             are_local: false,
             open_load: None,
+            quiet: config.quiet.filter(|_| config.has_pauses()).map(|pause| Quiet::new(pause, seed)),
             operations,
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,

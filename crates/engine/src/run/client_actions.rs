@@ -38,6 +38,16 @@ impl World<'_> {
         }
     }
 
+    /// Lets a quiet client begin later. Returns whether it does.
+    #[inline(never)]
+    pub fn postpones(&mut self, client: ClientId) -> bool {
+        let next_fault = self.agenda.upcoming().next().map(|planned| self.agenda[planned].at);
+        let elected = self.transport.led().map(|(_, since)| since);
+
+        let later = self.clients.quiet_until(client, self.cluster.now, elected, next_fault);
+        later.inspect(|at| _ = self.transport.queue.push(*at, Event::Begin { client })).is_some()
+    }
+
     fn await_arrival(&mut self) {
         if let Some(at) = self.clients.next_arrival(self.cluster.now) {
             self.transport.queue.push(at, Event::Arrival);

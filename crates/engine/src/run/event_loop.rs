@@ -146,6 +146,7 @@ impl TimedRun<'_> {
                 world.note_ended();
                 world.perform(request.client, action);
             }
+            Event::Begin { client } if world.clients.can_go_quiet() && world.postpones(client) => {}
             Event::Begin { client } => {
                 let action = world.of_clients(|clients| clients.begin(client, now));
                 world.perform(client, action);

@@ -20,6 +20,7 @@ impl World<'_> {
     #[cold]
     pub fn review_stability(&mut self) {
         self.transport.disturbed = false;
+        self.clients.notice_fault();
         self.draw_health();
         self.review_leader();
         if !self.is_held_to_bounds() {

@@ -201,6 +201,9 @@ fn check_workload(workload: &WorkloadConfig, found: &mut Vec<Problem>) {
         let (bound, clients) = (workload.bound, workload.clients);
         bad("bound", format!("found {bound}, expected 0 to {clients}, the number of clients"));
     }
+    if workload.quiet == Some(Nanos::ZERO) {
+        bad("quiet", "0s is not allowed: expected more than 0s, or no such key for busy clients".to_owned());
+    }
     if workload.backoff.max == Nanos::ZERO {
         bad("backoff", "0s is not allowed: expected more than 0s".to_owned());
     }

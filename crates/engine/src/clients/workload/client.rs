@@ -179,6 +179,7 @@ impl Clients {
     /// Changes the operations and the waiting times from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.arrival_times.rekey(salt);
+        self.quiet.iter_mut().for_each(|quiet| quiet.draws.rekey(salt));
         for client in &mut self.clients {
             client.operations.rekey(salt);
             client.waits.rekey(salt);
