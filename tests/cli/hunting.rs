@@ -30,8 +30,7 @@ fn a_hunt_finds_and_shrinks_a_failure_that_repeats() {
     // The variant is an ordinary scenario.
     let seed = command.split("--seed ").nth(1).unwrap().split(' ').next().unwrap();
     let variant = path("variant.json");
-    let plan = command.split("--only-plan ").nth(1).unwrap().split(' ').next().unwrap();
-    let resolved = ["validate", "raft", "--resolved", "--swarm", "--only-plan", plan, "--set", BUG, "--seed", seed];
+    let resolved: Vec<&str> = ["validate", "--resolved"].into_iter().chain(command.split(' ').skip(1)).collect();
     std::fs::write(&variant, ran(&resolved).out).unwrap();
     assert_eq!(ran(&["run", &variant, "--seed", seed]).value("digest"), again.value("digest"));
     // The recorded failure still fails, until the bug is gone.

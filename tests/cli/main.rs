@@ -15,6 +15,7 @@ mod client_links;
 mod commands;
 mod commands_of_servers;
 mod empty_charts;
+mod episodes;
 mod escaping;
 mod examples;
 mod excuses_of_servers;

@@ -160,8 +160,8 @@ fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
 /// The election that deposes the leader looks like the first one. Only the times show that it comes too early.
 #[test]
 fn a_lost_leadership_is_told_with_its_times() {
-    let hunted = splitbrain(&["hunt", "raft", "--bug", "heartbeat-resets-no-timer", "--seeds", "0..30"]).out;
-    let (_, shrunk) = hunted.split_once("\nshrunk\n").unwrap();
+    let command = "shrink raft --seed 8 --swarm --only-plan lag-one --bug heartbeat-resets-no-timer";
+    let shrunk = splitbrain(&Vec::from_iter(command.split(' '))).out;
     assert!(shrunk.contains("n1 led only from 584ms to 858ms"), "{shrunk}");
 
     let steps: Vec<&str> = shrunk.lines().filter(|line| line.contains("s  n")).map(|line| line[6..].trim()).collect();

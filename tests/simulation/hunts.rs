@@ -14,9 +14,10 @@ fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {
 /// Returns the swarms of `splitbrain hunt PROTOCOL`.
 fn candidates(entry: &Entry) -> Vec<Candidate> {
     let mut candidates = Vec::new();
-    for plan in entry.plans() {
-        let swarm = entry.sizes.iter().find_map(|nodes| entry.swarm(scenario(entry, *nodes, plan.name)).ok());
-        candidates.extend(swarm.map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
+    let episodes = (!entry.not_under.contains(&"default")).then_some("episodes");
+    for plan in entry.plans().iter().map(|plan| plan.name).chain(episodes) {
+        let swarm = entry.sizes.iter().find_map(|nodes| entry.swarm(scenario(entry, *nodes, plan)).ok());
+        candidates.extend(swarm.map(|swarm| Candidate { plan: plan.to_owned(), swarm }));
     }
     candidates
 }

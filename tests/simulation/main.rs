@@ -7,6 +7,7 @@ mod charts;
 mod commit;
 mod common;
 mod determinism;
+mod episodes;
 mod explore;
 mod explore_options;
 mod faults;

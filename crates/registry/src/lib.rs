@@ -191,7 +191,7 @@ impl Entry {
         };
         let entry = self.clone();
         let swarm = Swarm::new(scenario, choices, Box::new(move |scenario| entry.load(scenario)))?;
-        Ok(swarm.with_signs(self.feature_signs))
+        Ok(swarm.with_signs(self.feature_signs).not_under(self.not_under))
     }
 
     /// Returns the kind of its nodes, as far as it is known without a configuration.

@@ -4,7 +4,7 @@
 use crate::swarm::{Swarm, merge};
 use crate::{Name, Runnable};
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::Feature;
+use splitbrain_core::node::{Feature, Nanos};
 use splitbrain_engine::observe::summary::Summary;
 
 /// The maximum number of runs that are repeated without a feature, to see whether it makes a difference.
@@ -26,9 +26,17 @@ struct Tracked {
     runs: u64,
     /// Its signs that none of these runs has shown.
     missing: Vec<&'static str>,
-    /// For a feature without signs: the plan, the seed and the digest of runs to compare.
-    samples: Vec<(usize, u64, String)>,
+    /// For a feature without signs: the runs to compare.
+    samples: Vec<Sample>,
     has_acted: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Sample {
+    plan: usize,
+    seed: u64,
+    quiet: Option<Nanos>,
+    digest: String,
 }
 
 /// A feature that has acted in no run.
@@ -52,6 +60,9 @@ pub struct Signs {
     seen: Vec<Name>,
     /// Whether the run is simply the run of its seed.
     is_plain: bool,
+    /// The value of `workload.quiet`, which a hunt can add to that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    quiet: Option<Nanos>,
 }
 
 impl Signs {
@@ -64,6 +75,7 @@ impl Signs {
             checked: summary.checked.iter().map(|(name, count)| (Name(name), *count > 0)).collect(),
             seen: counts.filter(|(_, count)| *count > 0).map(|(name, _)| Name(name)).collect(),
             is_plain: scenario.file.run.redraw.is_empty(),
+            quiet: scenario.file.workload.quiet,
         }
     }
 }
@@ -119,7 +131,7 @@ impl Exercised {
                 tracked.missing.retain(|sign| !signs.seen.contains(&Name(sign)));
                 tracked.has_acted = tracked.missing.is_empty();
             } else if signs.is_plain && tracked.samples.len() < COMPARISONS_MAX {
-                tracked.samples.push((plan, seed, digest.to_owned()));
+                tracked.samples.push(Sample { plan, seed, quiet: signs.quiet, digest: digest.to_owned() });
             }
         }
     }
@@ -128,11 +140,12 @@ impl Exercised {
     #[doc(hidden)]
     pub fn compare(&mut self, swarms: &[&Swarm]) {
         for tracked in &mut self.features {
-            for (plan, seed, digest) in std::mem::take(&mut tracked.samples) {
-                let swarm = swarms[plan];
+            for Sample { plan, seed, quiet, digest } in std::mem::take(&mut tracked.samples) {
+                let (swarm, further) = (swarms[plan], Vec::from_iter(quiet.map(quiet_clients)));
                 // A variant that is invalid without the feature depends on it.
-                let has_acted = swarm.draw_without(seed, tracked.feature.name).is_none_or(|without| {
-                    is_on_anyway(&tracked.feature, &*swarm.draw(seed), &*without)
+                let has_acted = swarm.draw_without(seed, &further, tracked.feature.name).is_none_or(|without| {
+                    let with = swarm.draw_with(seed, &further);
+                    with.is_some_and(|with| is_on_anyway(&tracked.feature, &*with, &*without))
                         || without.run(seed, false).summary.digest != digest
                 });
                 if has_acted {
@@ -162,6 +175,12 @@ impl Exercised {
             missing: tracked.missing.clone(),
         })
     }
+}
+
+/// Returns the override that lets clients go quiet with this pause.
+#[doc(hidden)]
+pub fn quiet_clients(pause: Nanos) -> String {
+    format!("workload.quiet={pause}")
 }
 
 /// Returns whether a variant has the settings of a feature even without it, from the scenario or as defaults. A

@@ -57,7 +57,7 @@ pub use names::check_catchers;
 pub use open_load::{USUAL_DEADLINE, USUAL_RATE};
 pub use options::{Observations, Repeat, RunOptions};
 pub use overlay::{apply_override, apply_value, set_value, value_of_text};
-pub use plan::{Plan, plans};
+pub use plan::{EPISODES, Plan, has_episodes, plans};
 pub use prepared::Prepared;
 pub use protocol::ProtocolType;
 pub use quantiles::nearest_formula;

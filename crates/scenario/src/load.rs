@@ -57,6 +57,8 @@ pub struct Scenario {
     pub(crate) unresolved: Unresolved,
     /// The workload as it is written, if the plain one has completed it.
     pub(crate) before_plain: Option<Box<WorkloadConfig>>,
+    /// What a swarm has drawn for the plan `episodes`.
+    pub(crate) episodes: Option<Box<crate::plan::grammar::Episodes>>,
     /// The digest of the run, if the scenario comes from a failure file.
     pub(crate) recorded_digest: Option<String>,
     /// Whether this is a variant that a search has made, and not what its file says.
@@ -149,6 +151,7 @@ impl Scenario {
             broken,
             unresolved,
             before_plain: None,
+            episodes: None,
             recorded_digest: None,
             is_variant: false,
             former: None,

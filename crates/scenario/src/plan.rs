@@ -8,8 +8,11 @@
 //! The values follow well-known simulators and test suites: TigerBeetle's VOPR, FoundationDB's simulation (Zhou et al.
 //! 2021), the tests of MIT 6.5840 and Jepsen's nemeses. Each plan names its source.
 
+pub(crate) mod grammar;
+
 use crate::load::read;
 use crate::protocol::Configured;
+use grammar::Episodes;
 use serde::Deserialize;
 use serde_json::Value;
 use splitbrain_core::node::{Feature, Nanos};
@@ -69,7 +72,12 @@ const TEXTS: &[(&str, &str)] = plans![
     "slow-answers",
     "outdated-node",
     "failing-successor",
+    "episodes",
 ];
+
+/// The plan whose faults a swarm draws from a grammar.
+#[doc(hidden)]
+pub const EPISODES: &str = "episodes";
 
 /// A named plan, not yet scaled to a protocol.
 #[derive(Clone, Debug, Deserialize)]
@@ -89,9 +97,17 @@ pub struct Plan {
 
 impl Plan {
     /// Returns whether a hunt uses the plan for a protocol with these features. An optional plan must test one of them.
+    /// The plan `episodes` is never wanted in this way, because a hunt adds it to the plans with fixed faults.
     pub fn is_wanted_by(&self, features: &[Feature]) -> bool {
-        !self.optional || features.iter().any(|feature| feature.tested_by.contains(&self.name))
+        let is_named = || features.iter().any(|feature| feature.tested_by.contains(&self.name));
+        self.name != EPISODES && (!self.optional || is_named())
     }
+}
+
+/// Returns whether the plan `episodes` is fair to a protocol that guarantees nothing under these plans.
+#[doc(hidden)]
+pub fn has_episodes(not_under: &[&str]) -> bool {
+    grammar::can_avoid(not_under)
 }
 
 /// Returns all plans.
@@ -109,11 +125,16 @@ static PLANS: LazyLock<Vec<Plan>> = LazyLock::new(|| {
 });
 
 /// Returns the faults of a plan, scaled to the protocol with this configuration. The cluster has `nodes` nodes, and
-/// its fault phase lasts `run_for`.
+/// its fault phase lasts `run_for`. The `episodes` of a swarm replace the written faults.
 ///
 /// # Errors
 /// If the plan does not exist, or if it needs something that the family or the cluster lacks. The message says what.
-pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for: Nanos) -> Result<Vec<Fault>, String> {
+pub(crate) fn faults_of(
+    (name, episodes): (&str, Option<&Episodes>),
+    config: &dyn Configured,
+    nodes: u32,
+    run_for: Nanos,
+) -> Result<Vec<Fault>, String> {
     let names: Vec<&str> = PLANS.iter().map(|plan| plan.name).collect();
     let plan = PLANS.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
     let protocol = config.protocol();
@@ -135,7 +156,10 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
         (config.survives_crashes() || written.get("crash").is_none())
             && (!harness.abilities.trusts_clocks || written.get("clock").is_none())
     };
-    let faults: Vec<Result<Fault, String>> = plan.faults.iter().filter(wanted).map(fault).collect();
+    let faults: Vec<Result<Fault, String>> = match episodes {
+        Some(episodes) => episodes.draw(family.facts, &|drawn| wanted(&drawn).then(|| fault(drawn).ok())?.map(Ok)),
+        None => plan.faults.iter().filter(wanted).map(fault).collect(),
+    };
     if faults.is_empty() && !plan.faults.is_empty() {
         let only = if config.survives_crashes() { "faults of clocks" } else { "crashes" };
         return Err(unfit(format!("it has only {only}, and the configuration rules them out")));

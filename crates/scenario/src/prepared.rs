@@ -72,7 +72,7 @@ impl Prepared {
         crate::resolve::workload::add_open_load(&mut scenario, &harness);
         crate::resolve::workload::choose(&mut scenario, harness.plain_workload);
         let declared = scenario.clone();
-        found.extend(add_plan(&mut scenario.file, config.as_deref(), members).err());
+        found.extend(add_plan(&mut scenario, config.as_deref(), members).err());
         // After an error, a key of a rate may be missing only because its value was wrong.
         if scenario.is_valid() {
             found.extend(add_failures(&mut scenario.file, protocol.family, members).err());
@@ -163,9 +163,10 @@ impl Prepared {
 }
 
 /// Replaces the plan with its faults.
-fn add_plan(file: &mut ScenarioFile, config: Option<&dyn Configured>, members: u32) -> Result<(), Problem> {
+fn add_plan(scenario: &mut Scenario, config: Option<&dyn Configured>, members: u32) -> Result<(), Problem> {
+    let Scenario { file, episodes, .. } = scenario;
     let (Some(config), Some(plan)) = (config, file.plan.take()) else { return Ok(()) };
-    let faults = catch_panic(|| faults_of(&plan, config, members, file.run.length))
+    let faults = catch_panic(|| faults_of((&plan, episodes.as_deref()), config, members, file.run.length))
         .map_err(|panic| panicked(file, "plan", "makes the plan to its measure", panic))?;
     file.faults.extend(faults.map_err(|why| Problem::at("plan", why))?);
     Ok(())

@@ -5,12 +5,16 @@
 //! the seed and the name of the property, so a new feature changes no other draw.
 
 mod conditions;
+mod features;
 pub(crate) mod scale;
 
+use crate::plan::EPISODES;
+use crate::plan::grammar::Episodes;
 use crate::{
     Divergence, Finished, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
 };
 use conditions::network;
+use features::Selection;
 use scale::Scale;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Digest, Feature, Nanos, Purpose, Span, Stream};
@@ -45,6 +49,8 @@ pub struct Swarm {
     choices: Arc<Choices>,
     prepare: Arc<Prepare>,
     signs: &'static [(&'static str, &'static [&'static str])],
+    /// The plans under which the protocol guarantees nothing.
+    not_under: &'static [&'static str],
 }
 
 /// The maximum number of attempts to draw a valid scenario. Some combinations of features are invalid.
@@ -65,7 +71,9 @@ impl Swarm {
     /// If the scenario itself is invalid.
     #[doc(hidden)]
     pub fn with_scenario(&self, scenario: Scenario) -> Result<Self, ScenarioError> {
-        Ok(Swarm::sharing(scenario, self.choices.clone(), self.prepare.clone())?.with_signs(self.signs))
+        Ok(Swarm::sharing(scenario, self.choices.clone(), self.prepare.clone())?
+            .with_signs(self.signs)
+            .not_under(self.not_under))
     }
 
     fn sharing(scenario: Scenario, choices: Arc<Choices>, prepare: Arc<Prepare>) -> Result<Self, ScenarioError> {
@@ -79,7 +87,7 @@ impl Swarm {
             }
         }
         let scale = plain.kind().scale;
-        Ok(Swarm { scale, plain: plain.into(), scenario, choices, prepare, signs: &[] })
+        Ok(Swarm { scale, plain: plain.into(), scenario, choices, prepare, signs: &[], not_under: &[] })
     }
 
     /// Adds [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
@@ -88,18 +96,16 @@ impl Swarm {
         Swarm { signs, ..self }
     }
 
+    /// Adds [`Protocol::NOT_UNDER`](splitbrain_core::node::Protocol::NOT_UNDER).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn not_under(self, plans: &'static [&'static str]) -> Self {
+        Swarm { not_under: plans, ..self }
+    }
+
     /// Returns the facts, checks or counters that show that a feature has acted.
     pub(crate) fn signs_of(&self, feature: &Feature) -> &'static [&'static str] {
         self.signs.iter().find(|(name, _)| *name == feature.name).map_or(&[], |(_, signs)| signs)
-    }
-
-    /// Returns whether the plan of the scenario tests a feature of the protocol better than other plans do.
-    pub fn tests_a_feature(&self) -> bool {
-        self.choices.features.iter().any(|feature| self.tests(feature))
-    }
-
-    fn tests(&self, feature: &Feature) -> bool {
-        self.scenario.file.plan.as_deref().is_some_and(|plan| feature.tested_by.contains(&plan))
     }
 
     /// Draws the scenario for a seed.
@@ -148,55 +154,20 @@ impl Swarm {
         (0..ATTEMPTS).map(move |attempt| Draws { seed, attempt, ordinary })
     }
 
-    /// Returns the features that the plan of the scenario permits.
-    pub(crate) fn features(&self) -> impl Iterator<Item = &Feature> {
-        let plan = self.scenario.file.plan.as_deref();
-        // A scenario without a plan lists exactly the faults that it wants.
-        let keeps_faults = move |feature: &Feature| plan.is_some() || feature.scenario.get("faults").is_none();
-        let own = self.scenario.file.keys_of_single_nodes();
-        let fits = move |feature: &Feature| feature.fits(plan) && keeps_faults(feature) && allows(feature, &own);
-        self.choices.features.iter().filter(move |feature| fits(feature) && !self.undermines(feature))
-    }
-
-    /// Returns whether the user sets a path that the feature relies on, or that it would overrule.
-    fn undermines(&self, feature: &Feature) -> bool {
-        let parts = &feature.scenario;
-        let conflicts = |path: String| match path.split('.').collect::<Vec<_>>()[..] {
-            ["config", key, ..] => {
-                let adds_checks = parts.get("expect").is_some() && parts["config"].get(key).is_some();
-                let mut of_nodes = parts["node_config"].as_object().into_iter().flatten();
-                adds_checks || of_nodes.any(|(_, own)| own.get(key).is_some())
-            }
-            // Its timeouts fit only its own network.
-            ["network", "latency", ..] => parts["network"].get("latency").is_some() && parts.get("config").is_some(),
-            _ => false,
-        };
-
-        let overridden = self.scenario.overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
-        let paths = overridden.chain(self.scenario.file.swarm.keys().map(String::as_str));
-        // Every seed asks this for every feature, and few have one of these parts.
-        ["expect", "node_config", "network"].iter().any(|part| parts.get(part).is_some())
-            && paths.map(crate::full_path).any(conflicts)
-    }
-
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
-    pub(crate) fn draw_without(&self, seed: u64, feature: &str) -> Option<Box<dyn Runnable>> {
-        let valid = self.attempts(seed).find(|draws| self.attempt(draws, &[], None).is_some())?;
-        self.attempt(&valid, &[], Some(feature))
+    pub(crate) fn draw_without(&self, seed: u64, further: &[String], feature: &str) -> Option<Box<dyn Runnable>> {
+        let valid = self.attempts(seed).find(|draws| self.attempt(draws, further, None).is_some())?;
+        self.attempt(&valid, further, Some(feature))
     }
 
     fn attempt(&self, draws: &Draws, further: &[String], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
-        let (mut changes, mut features) = (Map::new(), Vec::new());
-        for feature in self.features() {
-            if left_out == Some(feature.name) || !self.selects(feature, draws) {
-                continue;
-            }
-            let mut with = changes.clone();
-            if merge(&mut with, feature.scenario.as_object()?, false) {
-                changes = with;
-                features.push(feature.name);
-            }
+        let Selection { features, mut changes } = self.select(draws, left_out)?;
+        let episodes = self.draws_episodes().then(|| Episodes::new(draws.of(EPISODES), &features, self.not_under));
+        if episodes.is_some() {
+            // Many short runs try more faults than one long run.
+            changes.get_mut("run").and_then(Value::as_object_mut).map(|run| run.remove("for"));
         }
+
         // Every key of the workload is stated here, so the variant gets the demanding one.
         let mut scenario = self.scenario.to_json();
         scenario["workload"].as_object_mut()?.remove("once");
@@ -245,7 +216,8 @@ impl Swarm {
         file.expect = file.expect.of_swarm(&overrides).into();
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
-        (variant.drawn, variant.overrides) = (Some(features), overrides);
+        variant.drawn = Some(features.iter().map(|feature| feature.name).collect());
+        (variant.overrides, variant.episodes) = (overrides, episodes.map(Box::new));
         (self.prepare)(variant).ok()
     }
 
@@ -257,25 +229,6 @@ impl Swarm {
         for check in self.scenario.file.expect.holds.iter().map(|check| json!(check)) {
             holds.extend((!holds.contains(&check)).then_some(check));
         }
-    }
-
-    /// Returns whether a variant has this feature. Some variants have few features and others most of them, so that
-    /// three or four often meet. Two thirds of the variants have a feature of each group, and one third of the ordinary
-    /// ones. Most variants have the features that the plan tests.
-    fn selects(&self, feature: &Feature, draws: &Draws) -> bool {
-        let Some(group) = feature.group else {
-            let density = draws.pick("density", &[1, 2, 4]);
-            return draws.of(feature.name).below(6) < if self.tests(feature) { 5 } else { density };
-        };
-        let mut members = self.choices.features.iter().filter(|other| other.group == Some(group));
-        let tested: Vec<&Feature> = members.clone().filter(|member| self.tests(member)).collect();
-        if !tested.is_empty() && draws.pick("tested", &[true, true, true, false]) {
-            return tested[draws.of(group).below(tested.len() as u64) as usize] == feature;
-        }
-        let count = members.clone().count() as u64;
-        let variants = if draws.are_ordinary() { 6 } else { 3 };
-        let selected = (draws.of(group).below(count * variants) / 2) as usize;
-        members.nth(selected).is_some_and(|selected| selected == feature)
     }
 }
 
@@ -303,13 +256,6 @@ impl Seeded for Swarm {
     fn find_divergence(&self, seed: u64) -> Option<Divergence> {
         self.draw(seed).find_divergence(seed)
     }
-}
-
-/// Returns whether a feature keeps its guarantees if single nodes have their own values for these keys of `config`. One
-/// that relies on clocks, such as a lease, also relies on equal timeouts.
-fn allows(feature: &Feature, keys: &[&str]) -> bool {
-    let relies_on_clocks = feature.not_under.contains(&"skew-one");
-    keys.iter().all(|key| !relies_on_clocks && feature.scenario["config"].get(key).is_none())
 }
 
 /// Returns a copy of a scenario with another value at a path.

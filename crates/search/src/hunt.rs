@@ -5,7 +5,7 @@
 //!
 //! | strategy | runs |
 //! |---|---|
-//! | `plans` | each plan in turn, and more often those that reach rare situations |
+//! | `plans` | each named plan in turn, and episodes from a grammar |
 //! | `servers` | short runs of real servers, and branches of them with a failpoint |
 //! | `futures` | runs that share their past with a branch of `play` |
 
@@ -18,12 +18,13 @@ use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::{Runnable, SeedRange};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use strategy::{Strategy, rarity};
+use strategy::Strategy;
 
 mod candidates;
 mod cause;
 pub(crate) mod futures;
 mod job;
+mod overlap;
 mod plainer;
 mod plans;
 mod rounds;
@@ -53,8 +54,6 @@ pub struct Tally {
     pub seeds: u64,
     /// The number of situations that no earlier seed of the hunt had reached.
     pub new: u64,
-    /// The sum of the rarities of all situations that its seeds have reached: see [`rarity`].
-    rare: u64,
     /// The number of runs that failed.
     pub failed: u64,
     /// The number of runs that ended without a result.
@@ -186,7 +185,6 @@ impl Hunt<'static> {
             let count = &mut self.reached[situation];
             *count += 1;
             tally.new += u64::from(*count == 1);
-            tally.rare += rarity(*count);
         }
 
         self.bugs.extend(result.bugs.iter().skip(self.bugs.len()).map(|(bug, _)| (bug.clone(), 0)));

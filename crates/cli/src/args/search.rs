@@ -93,6 +93,9 @@ pub(crate) struct HuntArgs {
     /// For real servers: add no failpoints, but only faults at random times
     #[arg(long)]
     pub no_failpoints: bool,
+    /// Leave out this plan of faults; may be repeated
+    #[arg(long, value_name = "NAME")]
+    pub skip_plan: Vec<String>,
     /// Run all seeds and list the different failures. By default, the hunt ends at the first one and shrinks it
     #[arg(long)]
     pub all: bool,

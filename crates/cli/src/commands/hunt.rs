@@ -16,12 +16,13 @@ use crate::shared::workers::{Workers, workers};
 use budget::{Budget, watch};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::command;
-use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_scenario::{Scenario, SeedRange, VerdictKind, plans};
 use splitbrain_search::hunt::{Candidate, ForServers, Found, Hunt, Search, Stop, plainer_failure};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
@@ -30,6 +31,7 @@ use std::path::Path;
 pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     let (opened, mut candidates) = candidates(catalog, &args.scenario)?;
     let scenario = &opened.scenario;
+    skip_plans(&mut candidates, &args.skip_plan, opened.entry)?;
     let servers = ForServers::add_to(&mut candidates, opened.entry, !args.no_failpoints);
     warn_of_idle_options(args, servers.is_some());
     let budget @ Budget { seeds, time } = Budget::of(args, &opened, invocation);
@@ -42,6 +44,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let mut command = text::command(scenario, seeds, args.all, args.guide);
     command.extend(time.map(|time| format!(" --time {time}")));
     command.extend(args.no_failpoints.then_some(" --no-failpoints"));
+    command.extend(args.skip_plan.iter().map(|plan| format!(" --skip-plan {plan}")));
     doing(command.clone());
     if !args.json && !session.is_shard() && !session.lacks_seeds() {
         let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
@@ -100,6 +103,25 @@ fn record(hunt: &Hunt, folder: Option<&Path>, recorded: &mut Recorded) {
     }
 }
 
+fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry) -> Result<(), Failure> {
+    let bad = |why: String| Err(Failure::Bad(format!("--skip-plan: {why}")));
+    let names: Vec<&str> = plans().iter().map(|plan| plan.name).collect();
+    for name in skipped {
+        if !names.contains(&name.as_str()) {
+            return bad(unknown("plan", name, &names));
+        }
+        if name == "calm" && entry.kind().has_places {
+            return bad("a hunt for `servers` needs `calm`, to which its short runs add their faults".to_owned());
+        }
+        if candidates.iter().all(|candidate| candidate.plan != *name) {
+            warn_once(format!("--skip-plan {name} has no effect: this hunt does not use that plan"));
+        }
+    }
+
+    candidates.retain(|candidate| !skipped.contains(&candidate.plan));
+    if candidates.is_empty() { bad("no plan is left".to_owned()) } else { Ok(()) }
+}
+
 fn warn_of_idle_options(args: &HuntArgs, is_of_servers: bool) {
     if args.no_failpoints && !is_of_servers {
         warn_once(
@@ -120,6 +142,7 @@ fn work<'w>(opened: &'w Opened, seeds: SeedRange, args: &HuntArgs) -> Work<'w> {
             .filter(|(_, is_given)| *is_given)
             .map(|(option, _)| (*option).to_owned()),
     );
+    options.extend(args.skip_plan.iter().map(|plan| format!("--skip-plan {plan}")));
 
     Work {
         parts: vec![Part { name: scenario.id.clone(), seeds, ready: Some(&*opened.ready), scenario: None }],

@@ -34,7 +34,7 @@ pub(crate) fn five_voters(length: &str) -> Feature {
         "workload": { "clients": 3, "operations": 100_000, "think": "0s", "timeout": "60ms" },
         "run": { "for": length },
     });
-    Feature::of("five-voters", scenario).reserved_for(&["returning-leaders"])
+    Feature::of("five-voters", scenario).reserved_for(&["returning-leaders", "episodes"])
 }
 
 /// Fixed members on a reliable network have the strictest limits on time.

@@ -3,8 +3,8 @@
 use serde_json::json;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::ScenarioError;
 use splitbrain_scenario::swarm::Swarm;
+use splitbrain_scenario::{EPISODES, ScenarioError, has_episodes};
 
 /// The names of the candidates that are no plans.
 const OWN: &str = "own faults";
@@ -51,9 +51,11 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
     let plants = json!(faults.filter(|fault| matches!(fault.kind, Kind::Plant(_))).collect::<Vec<_>>());
 
     let mut candidates: Vec<Candidate> = Vec::new();
-    for plan in entry.plans() {
+    // Real servers have episodes of their own.
+    let episodes = (has_episodes(entry.not_under) && !entry.kind().has_places).then_some(EPISODES);
+    for plan in entry.plans().iter().map(|plan| plan.name).chain(episodes) {
         // These are overrides, so that the command that repeats a run has them.
-        let of_plan: [_; OVERRIDES_OF_PLAN] = [format!("faults={plants}"), format!("plan={}", plan.name)];
+        let of_plan: [_; OVERRIDES_OF_PLAN] = [format!("faults={plants}"), format!("plan={plan}")];
         let mut scenario = own.declared().with_overrides(&[&of_plan[..], &overrides].concat())?;
         for nodes in [scenario.file.nodes].iter().chain(other_sizes) {
             scenario.file.nodes = *nodes;
@@ -62,7 +64,7 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
                 None => entry.swarm(scenario.clone()),
             };
             if let Ok(swarm) = swarm {
-                candidates.push(Candidate { plan: plan.name.to_owned(), swarm });
+                candidates.push(Candidate { plan: plan.to_owned(), swarm });
                 break;
             }
         }

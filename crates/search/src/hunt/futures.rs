@@ -49,7 +49,7 @@ impl<'t> Futures<'t> {
     /// Runs one future for each seed, up to the first failure.
     pub fn hunt(&mut self, seeds: SeedRange) -> Hunt<'static> {
         let stop = Stop { at_first_failure: true, known: &[], is_late: &|| false, interrupted: interrupt::flag() };
-        Rounds::new(self, stop).run(seeds, &mut Journal::none(), &mut |_| {})
+        Rounds::new(self, stop).run(seeds, None, &mut Journal::none(), &mut |_| {})
     }
 
     /// Returns the last future of the hunt without the faults that its failure does not need. Removes first many at

@@ -11,14 +11,14 @@ use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
-use splitbrain_scenario::exercised::Signs;
+use splitbrain_scenario::exercised::{Signs, quiet_clients};
 use splitbrain_scenario::{Finished, Runnable, Twice};
 
 /// The reason of a failure, and its evidence.
 pub(super) type Failure = (Reason, String);
 
 /// A run: the scenario that a plan draws from a seed, and the times from which it draws everything anew.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Job {
     /// The index of the plan. A file has its name instead.
     #[serde(skip)]
@@ -37,6 +37,9 @@ pub(super) struct Job {
     /// The value of `config.boot_seed`, which it shares with other runs of servers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub boot_seed: Option<u64>,
+    /// The value of `workload.quiet`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quiet: Option<Nanos>,
 }
 
 /// The result of a single run.
@@ -66,7 +69,7 @@ pub(super) struct RunResult {
 
 impl Job {
     pub fn new(plan: usize, seed: u64) -> Job {
-        Job { plan, seed, redraw: Vec::new(), mutation: None, except: Vec::new(), is_plain: false, boot_seed: None }
+        Job { plan, seed, ..Job::default() }
     }
 
     /// Returns the run that `run` makes of a scenario.
@@ -92,7 +95,18 @@ impl Job {
         let redraw = (!self.redraw.is_empty()).then(|| format!("run.redraw={}", json!(self.redraw)));
         let swarm = &candidates[self.plan].swarm;
         let plain = || swarm.plain_with(&swarm.declared().overrides).expect("it was valid before");
-        self.draw_with(candidates, redraw.as_slice()).unwrap_or_else(plain)
+        let overrides = Vec::from_iter(self.quiet.map(quiet_clients).into_iter().chain(redraw));
+        self.draw_with(candidates, &overrides).unwrap_or_else(plain)
+    }
+
+    /// Runs a job without a mutation.
+    pub fn run(&self, candidates: &[Candidate]) -> Record<RunResult> {
+        let drawn = self.draw(candidates);
+        let finished = match drawn.may_differ() {
+            true => drawn.run_checking_determinism(self.seed, false),
+            false => drawn.run(self.seed, false),
+        };
+        self.record(&candidates[self.plan].plan, &*drawn, failure_of(&*drawn, &finished), finished.summary)
     }
 
     /// Returns [`Mutation::prefix`], which only a branch has.

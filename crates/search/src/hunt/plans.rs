@@ -1,32 +1,43 @@
 //! The strategy for models and programs, whose runs are cheap.
 //!
-//! Many bugs show under almost any plan if the settings are right, and some only under one. So each plan gets one seed
-//! in even rounds, and odd rounds prefer broad plans and those whose runs reach rare situations.
+//! The rounds take turns among kinds of plans. The choice depends on no result, so no worker waits for one.
 //!
 //! In odd rounds, a *guided* hunt returns to rare situations instead: it repeats a run that has reached one up to some
 //! time, and draws everything anew from there (Ecoffet et al. 2021, "First return, then explore").
 
 use super::candidates::swarms;
-use super::job::{Job, RunResult, failure_of};
-use super::strategy::{Strategy, rarity, weighted_index};
+use super::job::{Job, RunResult};
+use super::strategy::{Overlap, Strategy, rarity, weighted_index};
 use super::{Candidate, Hunt};
 use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
-use splitbrain_scenario::Runnable;
 use splitbrain_scenario::exercised::Exercised;
+use splitbrain_scenario::{EPISODES, Runnable};
 
-/// The plans that find the most planted bugs on their own: see docs/find-failures.md.
-const BROAD: [&str; 2] = ["default", "priorities"];
+/// The plans of a round.
+#[derive(Clone, Copy)]
+enum Turn {
+    All,
+    Episodes,
+    /// The plans that test a feature of the protocol.
+    OfFeatures,
+}
 
-/// The number of rounds in which these plans are the favourites, in turn with plans that test a feature of the
-/// protocol. Afterwards, only those are.
-const BROAD_ROUNDS: u64 = 10;
+/// The grammar gets half of the seeds. It finds most of what the named plans find, so those that test no feature get
+/// only one round in six.
+const TURNS: [Turn; 6] =
+    [Turn::All, Turn::OfFeatures, Turn::Episodes, Turn::Episodes, Turn::OfFeatures, Turn::Episodes];
 
-/// Up to this round, the favourites get half of the seeds of an odd round. Then they get all, because the bugs that
-/// many plans find have shown by then.
-const SHARED_ROUNDS: u64 = 2 * BROAD_ROUNDS;
+/// One in so many runs keeps its clients busy. Some bugs need many operations, or show only as a slow cluster.
+const BUSY: u64 = 4;
+
+/// The slowest run costs as much as 30 others, and 32 workers should have something to do meanwhile.
+const RUNS_AHEAD: usize = 1024;
+
+/// A guided hunt needs recent results.
+const GUIDED_ROUNDS_AHEAD: usize = 3;
 
 pub(super) struct Plans<'a> {
     candidates: &'a [Candidate],
@@ -52,16 +63,29 @@ impl<'a> Plans<'a> {
         Plans { candidates, first_plan, is_first_shard: shard == 0, is_guided, corpus: vec![None; SITUATIONS] }
     }
 
-    /// Returns the plans that get more seeds in an odd round.
-    fn favourites(&self, round: u64) -> Vec<usize> {
+    pub fn overlap(candidates: &'a [Candidate], is_guided: bool) -> Overlap<'a> {
+        let runs_ahead = if is_guided { GUIDED_ROUNDS_AHEAD * candidates.len() } else { RUNS_AHEAD };
+        Overlap { candidates, runs_ahead }
+    }
+
+    /// Returns the plans that share the seeds of a round.
+    fn plans_in(&self, round: u64) -> Vec<usize> {
+        let has_turn = |plan: &usize| match TURNS[(round % TURNS.len() as u64) as usize] {
+            Turn::All => true,
+            Turn::Episodes => self.plan(*plan) == EPISODES,
+            Turn::OfFeatures => self.candidates[*plan].swarm.tests_a_feature(),
+        };
         let all = 0..self.candidates.len();
-        let of_features: Vec<usize> =
-            all.clone().filter(|plan| self.candidates[*plan].swarm.tests_a_feature()).collect();
-        let is_turn_of_broad = (round / 2).is_multiple_of(2) || of_features.is_empty();
-        if round < BROAD_ROUNDS && is_turn_of_broad {
-            return all.filter(|plan| BROAD.contains(&self.plan(*plan))).collect();
-        }
-        of_features
+        let plans: Vec<usize> = all.clone().filter(has_turn).collect();
+        if plans.is_empty() { all.collect() } else { plans }
+    }
+
+    /// Returns the pause of quiet clients, unless the user has chosen how the clients behave.
+    fn quiet(&self, plan: usize, draws: &mut Stream) -> Option<Nanos> {
+        let swarm = &self.candidates[plan].swarm;
+        let is_chosen = swarm.declared().overrides.iter().any(|change| change.starts_with("workload.quiet"));
+        let is_free = !is_chosen && swarm.declared().file.workload.quiet.is_none() && !swarm.plain().kind().has_places;
+        (draws.below(BUSY) != 0 && is_free).then(|| swarm.plain().base_timeout())
     }
 }
 
@@ -90,29 +114,21 @@ impl Strategy for Plans<'_> {
     }
 
     fn choose(&mut self, round: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
-        let seeds = seeds.iter().copied().enumerate();
-        if round.is_multiple_of(2) {
-            let job = |(turn, seed)| match turn {
-                0 if round == 0 && self.is_first_shard => Job::as_written(self.candidates, seed),
-                _ => Job::new((self.first_plan + turn) % self.candidates.len(), seed),
-            };
-            return seeds.map(job).collect();
-        }
-
-        let favourites = self.favourites(round);
-        let plans: Vec<u64> = hunt.tallies.iter().map(|tally| 1 + tally.rare / tally.seeds.max(1)).collect();
+        let plans = self.plans_in(round);
         let situations: Vec<u64> = hunt.reached.iter().map(|runs| if *runs == 0 { 0 } else { rarity(*runs) }).collect();
+        let returns = self.is_guided && !round.is_multiple_of(2);
 
-        let mut jobs = Vec::new();
-        for (turn, seed) in seeds {
-            let is_for_favourite = !favourites.is_empty() && (turn.is_multiple_of(2) || round > SHARED_ROUNDS);
-            jobs.push(match &self.corpus[weighted_index(&situations, draws)] {
+        // Each round continues the turns, because its plans need not divide its seeds.
+        let first = self.first_plan + round as usize * self.round_size();
+        let job = |(turn, &seed): (usize, &u64)| {
+            let plan = plans[(first + turn) % plans.len()];
+            match returns.then(|| self.corpus[weighted_index(&situations, draws)].as_ref()).flatten() {
                 Some(entry) => entry.mutate(seed, draws),
-                None if is_for_favourite => Job::new(favourites[turn / 2 % favourites.len()], seed),
-                None => Job::new(weighted_index(&plans, draws), seed),
-            });
-        }
-        jobs
+                None if (round, turn) == (0, 0) && self.is_first_shard => Job::as_written(self.candidates, seed),
+                None => Job { quiet: self.quiet(plan, draws), ..Job::new(plan, seed) },
+            }
+        };
+        seeds.iter().enumerate().map(job).collect()
     }
 
     fn draw(&self, job: &Job) -> Box<dyn Runnable> {
@@ -120,13 +136,7 @@ impl Strategy for Plans<'_> {
     }
 
     fn run(&self, job: &Job, _: u64, _: &Hunt) -> Record<RunResult> {
-        let drawn = self.draw(job);
-        let finished = if drawn.may_differ() {
-            drawn.run_checking_determinism(job.seed, false)
-        } else {
-            drawn.run(job.seed, false)
-        };
-        job.record(self.plan(job.plan), &*drawn, failure_of(&*drawn, &finished), finished.summary)
+        job.run(self.candidates)
     }
 
     fn learn(&mut self, Record { result, .. }: &Record<RunResult>, _: &mut Hunt<'static>) {

@@ -1,8 +1,8 @@
-//! The loop of every hunt. Each round chooses its runs from the results of all earlier rounds, and then runs them in
-//! parallel.
+//! The rounds of a hunt. Each chooses its runs from the results of all earlier rounds, and then runs them in parallel.
+//! `overlap` has the loop for rounds that need not wait for each other.
 
 use super::job::{Job, RunResult, kind_of};
-use super::strategy::Strategy;
+use super::strategy::{Overlap, Strategy};
 use super::{FailureKind, Hunt};
 use rayon::prelude::*;
 use splitbrain_core::node::{Purpose, Stream};
@@ -25,15 +25,21 @@ pub struct Stop<'a> {
 }
 
 impl Stop<'_> {
-    fn follows(&self, record: &Record<RunResult>) -> bool {
+    /// Returns whether the hunt has ended before the run with this number. Even the shortest time allows one run,
+    /// because a hunt without any would pass.
+    pub(super) fn precedes(&self, number: u64) -> bool {
+        number > 0 && (self.is_late)() || self.interrupted.load(Relaxed)
+    }
+
+    pub(super) fn follows(&self, record: &Record<RunResult>) -> bool {
         self.at_first_failure && kind_of(record).is_some_and(|kind| !self.known.iter().any(|known| known.covers(&kind)))
     }
 }
 
 pub(super) struct Rounds<'a> {
-    strategy: &'a mut dyn Strategy,
-    stop: Stop<'a>,
-    hunt: Hunt<'static>,
+    pub(super) strategy: &'a mut dyn Strategy,
+    pub(super) stop: Stop<'a>,
+    pub(super) hunt: Hunt<'static>,
 }
 
 impl<'a> Rounds<'a> {
@@ -41,15 +47,20 @@ impl<'a> Rounds<'a> {
         Rounds { hunt: strategy.begin(), strategy, stop }
     }
 
-    /// Runs the journal's share of the seeds. Calls `progress` after each batch.
+    /// Runs the journal's share of the seeds. Calls `progress` after each batch or round.
     pub fn run(
         mut self,
         seeds: SeedRange,
+        overlap: Option<Overlap>,
         journal: &mut Journal,
         progress: &mut dyn FnMut(&Hunt<'static>),
     ) -> Hunt<'static> {
         let draws = Stream::new(seeds.first, Purpose::Swarm, u64::from(journal.shard().number - 1));
         let mut remaining = journal.own(seeds);
+        if let Some(overlap) = overlap {
+            self.run_overlapped(overlap, (remaining, draws), journal, progress);
+            return self.hunt;
+        }
 
         for round in 0.. {
             let seeds: Vec<u64> = remaining.by_ref().take(self.strategy.round_size()).collect();
@@ -83,7 +94,7 @@ impl<'a> Rounds<'a> {
         self.hunt
     }
 
-    fn recorded(&self, journal: &mut Journal, seed: u64) -> Option<Record<RunResult>> {
+    pub(super) fn recorded(&self, journal: &mut Journal, seed: u64) -> Option<Record<RunResult>> {
         let mut record: Record<RunResult> = journal.recorded(seed)?;
         let plan = &record.result.plan;
         let Some(index) = (0..self.hunt.tallies.len()).find(|index| self.strategy.plan(*index) == plan) else {
@@ -101,24 +112,31 @@ impl<'a> Rounds<'a> {
         let recorded: Vec<_> = seeds.iter().map(|seed| self.recorded(journal, *seed)).collect();
         let fresh = self.run_missing(jobs, &recorded);
 
-        for ((seed, recorded), mut fresh) in seeds.iter().zip(recorded).zip(fresh) {
-            if let Some(record) = &mut fresh {
-                self.hunt.exercised.keep_news(&mut record.result.signs);
-                journal.record(*seed, record);
-            }
-            // Results after a gap do not count, because they would depend on the speed of the threads.
-            let Some(record) = recorded.or(fresh) else {
-                self.hunt.is_out_of_time = (self.stop.is_late)();
-                return false;
-            };
+        let mut results = seeds.iter().zip(recorded).zip(fresh);
+        results.all(|((seed, recorded), fresh)| self.count(*seed, recorded, fresh, journal))
+    }
 
-            let is_last = self.stop.follows(&record);
-            self.hunt.add(self.strategy, record);
-            if is_last {
-                return false;
-            }
+    /// Adds the result of the next seed, and records a fresh one. Returns whether the hunt goes on.
+    pub(super) fn count(
+        &mut self,
+        seed: u64,
+        recorded: Option<Record<RunResult>>,
+        mut fresh: Option<Record<RunResult>>,
+        journal: &mut Journal,
+    ) -> bool {
+        if let Some(record) = &mut fresh {
+            self.hunt.exercised.keep_news(&mut record.result.signs);
+            journal.record(seed, record);
         }
-        true
+        // Results after a gap do not count, because they would depend on the speed of the threads.
+        let Some(record) = recorded.or(fresh) else {
+            self.hunt.is_out_of_time = (self.stop.is_late)();
+            return false;
+        };
+
+        let is_last = self.stop.follows(&record);
+        self.hunt.add(self.strategy, record);
+        !is_last
     }
 
     fn run_missing(&self, jobs: &[Job], recorded: &[Option<Record<RunResult>>]) -> Vec<Option<Record<RunResult>>> {
@@ -134,9 +152,7 @@ impl<'a> Rounds<'a> {
             // The jobs begin in their order, so that little is wasted when the hunt ends.
             let index = next.fetch_add(1, Relaxed);
             let number = hunt.count + index as u64;
-            // Even the shortest time allows one run, because a hunt without any would pass.
-            let is_late = number > 0 && (stop.is_late)();
-            if recorded[index].is_some() || index > last.load(Relaxed) || is_late || stop.interrupted.load(Relaxed) {
+            if recorded[index].is_some() || index > last.load(Relaxed) || stop.precedes(number) {
                 return;
             }
 

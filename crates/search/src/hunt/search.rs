@@ -31,7 +31,8 @@ impl Search<'_> {
         progress: &mut dyn FnMut(&Hunt<'static>),
     ) -> Hunt<'static> {
         let mut strategy = self.strategy(journal.shard(), journal.count(seeds));
-        let hunt = Rounds::new(&mut *strategy, self.stop).run(seeds, journal, progress);
+        let overlap = self.servers.is_none().then(|| Plans::overlap(self.candidates, self.is_guided));
+        let hunt = Rounds::new(&mut *strategy, self.stop).run(seeds, overlap, journal, progress);
         self.conclude(hunt, &*strategy, journal.shard() == Shard::WHOLE && journal.trouble().is_none())
     }
 

@@ -1,13 +1,21 @@
 //! What distinguishes one kind of hunt from another, and the random choices that strategies share.
 
-use super::Hunt;
 use super::job::{Job, RunResult};
+use super::{Candidate, Hunt};
 use splitbrain_core::node::Stream;
 use splitbrain_results::Record;
 use splitbrain_scenario::Runnable;
 
 /// The rarity of something that a single run has reached. It is large, so that integers can hold its fractions.
 const RAREST: u64 = 1 << 20;
+
+/// What a strategy offers if its runs need nothing but their candidates, so that its rounds can overlap.
+#[derive(Clone, Copy)]
+pub(super) struct Overlap<'a> {
+    pub candidates: &'a [Candidate],
+    /// A round is chosen without the results of so many runs before it.
+    pub runs_ahead: usize,
+}
 
 /// Chooses and judges the runs of a hunt. Its choices must follow from the seeds and from earlier rounds alone, so that
 /// a hunt can resume from its recorded results.

@@ -118,5 +118,5 @@ fn copied_requests() -> Feature {
         "workload": { "clients": 12, "operations": 5000, "keys": 2, "think": think, "deadline": "60s", "mix": mix },
         "run": { "for": "120s" },
     });
-    Feature::of("copied-requests", scenario).reserved_for(&["rolling-restart"])
+    Feature::of("copied-requests", scenario).reserved_for(&["rolling-restart", "episodes"])
 }

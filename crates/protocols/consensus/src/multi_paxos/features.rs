@@ -19,7 +19,7 @@ pub(super) fn features() -> Vec<Feature> {
         five_voters("60s"),
         overtaken_requests(),
         uneven_snapshots(),
-        steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor"]),
+        steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor", "episodes"]),
         swift_moves(),
         late_proposals(),
         strained_lease(json!({})),
@@ -78,7 +78,7 @@ fn late_proposals() -> Feature {
         ],
         "workload": { "clients": 6, "operations": 100_000, "think": ["0s", "50ms"], "timeout": "60ms" },
     });
-    Feature::of("late-proposals", scenario).reserved_for(&["calm"])
+    Feature::of("late-proposals", scenario).reserved_for(&["calm", "episodes"])
 }
 
 /// Leaders change hundreds of times while many slots are open.
@@ -90,7 +90,7 @@ fn busy_elections() -> Feature {
         "workload": { "clients": 12, "operations": 100_000, "think": "0s", "timeout": "60ms" },
         "run": { "for": "30s" },
     });
-    Feature::of("busy-elections", scenario).reserved_for(&["old-copies"])
+    Feature::of("busy-elections", scenario).reserved_for(&["old-copies", "episodes"])
 }
 
 /// All members are replaced again and again.
@@ -103,6 +103,9 @@ fn swift_moves() -> Feature {
         "election_timeout": ["40ms", "80ms"],
         "heartbeat": "10ms",
     });
-    Feature::of("swift-moves", json!({ "nodes": 6, "config": config, "workload": { "think": "0s" } }))
-        .reserved_for(&["duplicate-everything", "old-against-new"])
+    Feature::of("swift-moves", json!({ "nodes": 6, "config": config, "workload": { "think": "0s" } })).reserved_for(&[
+        "duplicate-everything",
+        "old-against-new",
+        "episodes",
+    ])
 }

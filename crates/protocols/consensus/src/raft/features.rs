@@ -19,8 +19,9 @@ pub(super) fn features() -> Vec<Feature> {
         overtaken_requests(),
         uneven_snapshots(),
         steady("persistent-leader", json!({ "check_quorum": false, "transfer": null }))
-            .reserved_for(&["deaf-predecessor"]),
-        steady("resigning-leader", json!({ "check_quorum": true, "transfer": null })).reserved_for(&["deaf-node"]),
+            .reserved_for(&["deaf-predecessor", "episodes"]),
+        steady("resigning-leader", json!({ "check_quorum": true, "transfer": null }))
+            .reserved_for(&["deaf-node", "episodes"]),
         stable_leader("check-quorum-alone", false),
         stable_leader("check-quorum-and-pre-vote", true),
         strained_lease(json!({ "check_quorum": true, "pre_vote": true })),
@@ -80,20 +81,20 @@ pub(super) fn features() -> Vec<Feature> {
 fn stable_leader(name: &'static str, pre_vote: bool) -> Feature {
     let config = json!({ "check_quorum": true, "pre_vote": pre_vote, "transfer": null, "voters": null });
     let scenario = json!({ "nodes": 5, "config": config, "network": { "loss": 0 } });
-    Feature::of(name, scenario).one_of("elections").reserved_for(&["deaf-candidate"])
+    Feature::of(name, scenario).one_of("elections").reserved_for(&["deaf-candidate", "episodes"])
 }
 
 /// If a link of the leader breaks, a single pre-vote decides whether the follower behind it deposes the leader.
 fn pre_vote_of_three() -> Feature {
     let config = json!({ "check_quorum": true, "pre_vote": true, "transfer": null });
     let scenario = json!({ "nodes": 3, "config": config, "network": { "loss": 0 } });
-    Feature::of("pre-vote-of-three", scenario).reserved_for(&["one-link"])
+    Feature::of("pre-vote-of-three", scenario).reserved_for(&["one-link", "episodes"])
 }
 
 /// A leader hands over its role while it holds a lease.
 fn lease_and_transfer() -> Feature {
     let config = json!({ "reads": "lease", "check_quorum": true, "transfer": ["200ms", "500ms"] });
-    Feature { group: None, ..reads("lease-and-transfer", config) }.reserved_for(&["deaf-leader"])
+    Feature { group: None, ..reads("lease-and-transfer", config) }.reserved_for(&["deaf-leader", "episodes"])
 }
 
 /// Removed servers can depose every leader, unless voters that hear from a leader ignore them (6 and thesis, 4.2.3).
@@ -118,7 +119,7 @@ fn even_changes() -> Feature {
     scenario["network"] = json!({ "latency": { "uniform": ["10ms", "30ms"] } });
     scenario["workload"] = json!({ "clients": 2, "think": "200ms" });
     scenario["run"] = json!({ "for": "60s" });
-    Feature::of("even-changes", scenario).reserved_for(&["cut-off-leaders"])
+    Feature::of("even-changes", scenario).reserved_for(&["cut-off-leaders", "episodes"])
 }
 
 /// The cluster moves to another data centre and back. With frequent transfers and small batches, each leader would add
@@ -144,7 +145,7 @@ fn interrupted_moves() -> Feature {
     scenario["config"]["membership"]["every"] = json!(["20ms", "60ms"]);
     scenario["workload"] = json!({ "clients": 2, "think": "200ms" });
     scenario["run"] = json!({ "for": "120s" });
-    Feature::of("interrupted-moves", scenario).reserved_for(&["old-against-new"])
+    Feature::of("interrupted-moves", scenario).reserved_for(&["old-against-new", "episodes"])
 }
 
 /// The only voter is replaced, so each quorum needs the node that leaves.

@@ -43,7 +43,7 @@ fn back_and_forth() -> Feature {
     let config =
         json!({ "copies": 1, "reads": 1, "writes": 1, "members": ["n1", "n2"], "administrator": administrator });
     let scenario = json!({ "nodes": 4, "config": config, "workload": { "think": "20ms" }, "run": { "for": "20s" } });
-    Feature::of("back-and-forth", scenario).reserved_for(&["duplicate-everything"])
+    Feature::of("back-and-forth", scenario).reserved_for(&["duplicate-everything", "episodes"])
 }
 
 /// Clients ask every node while the members change, and a single owner can answer them.
@@ -57,5 +57,5 @@ fn roaming_readers() -> Feature {
         "workload": { "clients": 10, "operations": 4000, "keys": 6, "think": "50ms", "timeout": "100ms", "roam": 1 },
         "run": { "for": "40s" },
     });
-    Feature::of("roaming-readers", scenario).reserved_for(&["outdated-node"])
+    Feature::of("roaming-readers", scenario).reserved_for(&["outdated-node", "episodes"])
 }
