@@ -1,6 +1,6 @@
 //! Tests what a hunt draws its runs from: the choice of plans, cooldowns, and quiet clients.
 
-use crate::{Ran, file, splitbrain};
+use crate::{Ran, file, folder, splitbrain};
 use serde_json::{Value, json};
 
 fn run(name: &str, keys: Value, more: &[&str]) -> Ran {
@@ -82,4 +82,22 @@ fn quiet_needs_a_pause_and_clients_that_can_make_one() {
 
     let ran = run("quiet-rate", json!({ "workload": { "quiet": "1s", "rate": 10 } }), &[]);
     assert!(ran.code == 0 && ran.err.contains("workload.quiet"), "{}", ran.err);
+}
+
+#[test]
+fn most_seeds_of_a_hunt_are_quiet_unless_the_user_needs_busy_clients() {
+    let quiet = |name: &str, more: &[&str]| {
+        let results = folder(name).join("results");
+        let hunt = ["hunt", "echo", "--all", "--seeds", "0..60", "--results", results.to_str().unwrap()];
+        splitbrain(&[&hunt, more].concat());
+
+        let files = std::fs::read_dir(&results).unwrap().map(|file| std::fs::read_to_string(file.unwrap().path()));
+        let text: String = files.flatten().collect();
+        let jobs: Vec<&str> = text.lines().filter(|line| line.contains("\"job\"")).collect();
+        assert_eq!(jobs.len(), 60);
+        jobs.iter().filter(|line| line.contains("\"quiet\"")).count()
+    };
+    assert!((35..55).contains(&quiet("quiet-hunt", &[])));
+    assert_eq!(quiet("own-pace", &["--set", "think=10ms"]), 0);
+    assert_eq!(quiet("counted-operations", &["--set", "expect.done-at-least=10"]), 0);
 }

@@ -14,7 +14,7 @@ fn entry(name: &str) -> Entry {
 }
 
 fn scenario(name: &str, plan: &str) -> Scenario {
-    let text = json!({ "about": "x", "protocol": name, "nodes": 3, "plan": plan });
+    let text = json!({ "about": "x", "protocol": name, "nodes": entry(name).sizes[0], "plan": plan });
     Scenario::parse(&text.to_string(), name, &[]).unwrap()
 }
 
@@ -64,6 +64,14 @@ fn a_family_without_leaders_gets_episodes_on_its_own_facts() {
         ["clock", "crash", "degrade", "disk-slow", "disk-stall", "hold", "partition", "pause"].into()
     );
     assert!(!of("whenever").is_empty() && of("target").contains("emitter") && !of("target").contains("leader"));
+}
+
+/// A master that leads again as soon as it restarts would otherwise crash thousands of times.
+#[test]
+fn no_episode_can_cause_itself_without_a_pause() {
+    let faults: Vec<Value> = variants("redis-cache", 200).into_iter().flat_map(|variant| variant.faults).collect();
+    let reacting: Vec<&Value> = faults.iter().filter(|fault| fault["whenever"].is_string()).collect();
+    assert!(reacting.len() > 50 && reacting.iter().all(|fault| fault["cooldown"].is_string()));
 }
 
 #[test]

@@ -14,7 +14,8 @@ use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::Exercised;
-use splitbrain_scenario::{EPISODES, Runnable};
+use splitbrain_scenario::swarm::Swarm;
+use splitbrain_scenario::{EPISODES, Runnable, Scenario, full_path};
 
 /// The plans of a round.
 #[derive(Clone, Copy)]
@@ -44,6 +45,8 @@ pub(super) struct Plans<'a> {
     first_plan: usize,
     is_first_shard: bool,
     is_guided: bool,
+    /// For each plan, the pause of its quiet clients.
+    pauses: Vec<Option<Nanos>>,
     /// In a guided hunt, the latest run that has reached each situation.
     corpus: Vec<Option<Entry>>,
 }
@@ -60,7 +63,8 @@ impl<'a> Plans<'a> {
     pub fn new(candidates: &'a [Candidate], is_guided: bool, shard: usize, seeds_of_shard: u64) -> Self {
         // Shards with fewer seeds than plans must not all begin with the same plans.
         let first_plan = shard * (seeds_of_shard % candidates.len().max(1) as u64) as usize;
-        Plans { candidates, first_plan, is_first_shard: shard == 0, is_guided, corpus: vec![None; SITUATIONS] }
+        let pauses = candidates.iter().map(|candidate| quiet_pause(&candidate.swarm)).collect();
+        Plans { candidates, first_plan, is_first_shard: shard == 0, is_guided, pauses, corpus: vec![None; SITUATIONS] }
     }
 
     pub fn overlap(candidates: &'a [Candidate], is_guided: bool) -> Overlap<'a> {
@@ -79,14 +83,18 @@ impl<'a> Plans<'a> {
         let plans: Vec<usize> = all.clone().filter(has_turn).collect();
         if plans.is_empty() { all.collect() } else { plans }
     }
+}
 
-    /// Returns the pause of quiet clients, unless the user has chosen how the clients behave.
-    fn quiet(&self, plan: usize, draws: &mut Stream) -> Option<Nanos> {
-        let swarm = &self.candidates[plan].swarm;
-        let is_chosen = swarm.declared().overrides.iter().any(|change| change.starts_with("workload.quiet"));
-        let is_free = !is_chosen && swarm.declared().file.workload.quiet.is_none() && !swarm.plain().kind().has_places;
-        (draws.below(BUSY) != 0 && is_free).then(|| swarm.plain().base_timeout())
-    }
+/// Returns the pause of quiet clients, unless the user has chosen their pace or expects a number of operations.
+fn quiet_pause(swarm: &Swarm) -> Option<Nanos> {
+    let Scenario { file, overrides, .. } = swarm.declared();
+    let overridden = overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
+    let mut chosen = overridden.chain(file.swarm.keys().map(String::as_str)).map(full_path);
+
+    let has_pace = chosen.any(|path| ["workload.think", "workload.quiet"].contains(&path.as_str()));
+    let is_counted = file.expect.of_swarm(overrides).done_at_least.is_some();
+    let is_free = !has_pace && !is_counted && file.workload.quiet.is_none() && !swarm.plain().kind().has_places;
+    is_free.then(|| swarm.plain().base_timeout())
 }
 
 impl Entry {
@@ -125,7 +133,7 @@ impl Strategy for Plans<'_> {
             match returns.then(|| self.corpus[weighted_index(&situations, draws)].as_ref()).flatten() {
                 Some(entry) => entry.mutate(seed, draws),
                 None if (round, turn) == (0, 0) && self.is_first_shard => Job::as_written(self.candidates, seed),
-                None => Job { quiet: self.quiet(plan, draws), ..Job::new(plan, seed) },
+                None => Job { quiet: self.pauses[plan].filter(|_| draws.below(BUSY) != 0), ..Job::new(plan, seed) },
             }
         };
         seeds.iter().enumerate().map(job).collect()
