@@ -6,8 +6,9 @@ use splitbrain::scenario::Scenario;
 use splitbrain::search::hunt::{Candidate, Method, hunt};
 use splitbrain::search::swarm::{Choices, Swarm};
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
-use std::time::{Duration, Instant};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Condvar, Mutex};
+use std::time::Duration;
 
 fn entry(name: &str) -> Entry {
     built_in().into_iter().find(|entry| entry.name == name).unwrap()
@@ -101,15 +102,18 @@ fn a_feature_of_other_plans_gets_no_episodes() {
 /// The first run ends only after runs of five later rounds have begun.
 #[test]
 fn a_slow_run_keeps_no_worker_waiting() {
-    static BEGUN: AtomicU64 = AtomicU64::new(0);
+    static BEGUN: Mutex<u64> = Mutex::new(0);
+    static CHANGED: Condvar = Condvar::new();
     let echo = entry("echo");
     let prepare = move |scenario: Scenario| {
-        if scenario.drawn.is_some() && BEGUN.fetch_add(1, SeqCst) == 0 {
-            let began = Instant::now();
-            while BEGUN.load(SeqCst) < 6 {
-                assert!(began.elapsed() < Duration::from_secs(120), "the later rounds wait for this run");
-                std::thread::sleep(Duration::from_millis(1));
-            }
+        if scenario.drawn.is_some() {
+            let mut begun = BEGUN.lock().unwrap();
+            *begun += 1;
+            CHANGED.notify_all();
+
+            let is_first = *begun == 1;
+            let waited = CHANGED.wait_timeout_while(begun, Duration::from_secs(120), |begun| is_first && *begun < 6);
+            assert!(!waited.unwrap().1.timed_out(), "the later rounds wait for this run");
         }
         echo.load(scenario)
     };
