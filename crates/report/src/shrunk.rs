@@ -17,7 +17,7 @@ pub fn size(file: &ScenarioFile, steps: u64) -> String {
     let clients = u64::from(file.workload.clients);
     let operations = match &file.workload.script {
         Some(script) => count(script.len() as u64, "operation"),
-        None => format!("up to {}", count(file.workload.operations, "operation")),
+        None => format!("up to {} until the faults end", count(file.workload.operations, "operation")),
     };
     let parts = match file.schedule {
         Some(_) => vec![nodes],
