@@ -19,7 +19,7 @@ planted_bugs! {
         source: "Hunt et al. 2010 (ZooKeeper), section 2.4: the herd effect",
     }
     RetriedCreateUnnamed = "retried-create-unnamed" {
-        about: "a client whose answer was lost creates a second node, and nobody ever deletes it",
+        about: "a request to create a node that arrives twice, as after a lost answer, creates a second one",
         caught_by: "stalls",
         source: "Netflix/curator issue 3; CURATOR-79: protection with a random id in the name of the node",
     }
