@@ -1,5 +1,6 @@
 //! The network between the nodes: properties of links, fates of messages, and links that are cut, changed or held.
 
+pub(crate) mod changed;
 pub(crate) mod client_cuts;
 pub(crate) mod connection;
 pub(crate) mod held;

@@ -1,11 +1,10 @@
 //! The state of the network between the nodes: its properties, cut and changed links, and message counters.
 
-use crate::faults::plan::Ends;
+use crate::network::changed::Changed;
 use crate::network::links::{Fate, Gone, Links};
-use crate::network::model::{LinkModel, ModelChange, NetworkModel};
+use crate::network::model::{LinkModel, NetworkModel};
 use crate::network::sides::Sides;
-use crate::observe::message_names::is_named;
-use crate::observe::trace::{Sent, kind_of_value};
+use crate::observe::trace::Sent;
 use crate::overrides::{Draws, End};
 use splitbrain_core::node::{Nanos, NodeId, Purpose};
 
@@ -54,43 +53,6 @@ impl Cut {
     }
 }
 
-/// A new change of links. [`Changed`] explains the fields.
-pub(crate) struct LinkEdit {
-    pub by: usize,
-    pub fault: usize,
-    pub links: Option<Vec<Ends>>,
-    pub kinds: Vec<String>,
-    pub replaces: Vec<usize>,
-}
-
-/// Links whose properties a fault has changed.
-struct Changed {
-    /// The occurrence that changed the links.
-    by: usize,
-    /// The index of the declared fault, which defines the change.
-    fault: usize,
-    /// The affected directed links, or `None` for all links.
-    sides: Option<Vec<Sides>>,
-    /// The affected kinds of messages. Empty for all kinds.
-    kinds: Vec<String>,
-    /// The earlier occurrences whose values it replaces on its links, even if they are harsher.
-    replaces: Vec<usize>,
-    /// Whether the message that is being sent has one of these kinds.
-    is_selected: bool,
-    /// Whether the change has affected a message so far.
-    effective: bool,
-    /// The properties of the affected links while no other change affects them. `None` if links differ, or have
-    /// healed since.
-    alone: Option<LinkModel>,
-}
-
-impl Changed {
-    fn concerns(&self, from: NodeId, to: NodeId) -> bool {
-        let within = |sides: &Vec<Sides>| sides.iter().any(|sides| sides.contain(from, to));
-        self.is_selected && self.sides.as_ref().is_none_or(within)
-    }
-}
-
 /// The network remembers which links between this many nodes are cut.
 const REMEMBERED: usize = 16;
 
@@ -100,7 +62,7 @@ pub(crate) struct Network {
     cuts: Vec<Cut>,
     /// Whether a link is cut, by sender and receiver. `None` if it has not been used since the last change.
     known_cuts: [[Option<bool>; REMEMBERED]; REMEMBERED],
-    changed: Vec<Changed>,
+    pub(super) changed: Vec<Changed>,
     /// Whether the latest change of a property applies instead of the harshest, as in earlier releases.
     pub latest_wins: bool,
     /// The draws about messages between nodes.
@@ -156,7 +118,7 @@ impl Network {
     }
 
     /// Updates `quiet` and forgets `known_cuts`. Must be called whenever links are cut, changed or healed.
-    fn look_whether_quiet(&mut self) {
+    pub(super) fn look_whether_quiet(&mut self) {
         self.known_cuts = [[None; REMEMBERED]; REMEMBERED];
         let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
         self.are_links_plain = plain && self.cuts.is_empty() && self.changed.is_empty();
@@ -181,21 +143,6 @@ impl Network {
             self.traffic.lost += 1;
         }
         (number, arrives)
-    }
-
-    /// Determines which changes affect the kind of the next message.
-    #[inline(never)]
-    pub fn select(&mut self, message: &dyn std::fmt::Debug) {
-        if self.changed.iter().any(|changed| !changed.kinds.is_empty()) {
-            self.select_kinds(&[&kind_of_value(&message)]);
-        }
-    }
-
-    /// Determines which changes affect the next packet, which has messages of these kinds.
-    pub fn select_kinds(&mut self, kinds: &[&str]) {
-        for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
-            changed.is_selected = kinds.iter().any(|kind| changed.kinds.iter().any(|name| is_named(kind, name)));
-        }
     }
 
     /// Sends a message of `size` bytes. Returns its fate, and the summary of its fate for the trace.
@@ -257,50 +204,6 @@ impl Network {
                 }
             }
         }
-    }
-
-    /// Determines the fate of a message on a link whose properties have changed. Marks a change as effective if the
-    /// message would have had a different fate without it.
-    #[inline(never)]
-    pub(super) fn changed_fate(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
-        let ends = (from.index(), to.index());
-        let base = self.model.link(from, to);
-        let mut concerning = self.changed.iter().filter(|changed| changed.concerns(from, to));
-        let Some(first) = concerning.next() else { return self.links.fate(ends.0, ends.1, now, base, size) };
-        if let (true, Some(model), None) = (first.effective, &first.alone, concerning.next()) {
-            return self.links.fate(ends.0, ends.1, now, model, size);
-        }
-
-        let active = self.changed_link(from, to, None);
-        for place in 0..self.changed.len() {
-            let changed = &self.changed[place];
-            if changed.effective || !changed.concerns(from, to) {
-                continue;
-            }
-            let without = self.changed_link(from, to, Some(changed.by));
-            if self.links.differs(ends, now, [&active, &without], size) {
-                self.effective.push(changed.by);
-                self.changed[place].effective = true;
-            }
-        }
-        self.links.fate(ends.0, ends.1, now, &active, size)
-    }
-
-    /// Returns the properties of a link with all its changes, except for those of one occurrence.
-    fn changed_link(&self, from: NodeId, to: NodeId, except: Option<usize>) -> LinkModel {
-        let concerning = self.changed.iter().filter(|changed| Some(changed.by) != except && changed.concerns(from, to));
-        let base = self.model.link(from, to);
-        let change_of = |changed: &Changed| &self.model.changes[changed.fault];
-        if self.latest_wins {
-            return concerning.fold(base.clone(), |link, changed| link.with(change_of(changed)));
-        }
-
-        let mut all = ModelChange::default();
-        for changed in concerning.clone() {
-            let later = concerning.clone().filter(|later| later.replaces.contains(&changed.by));
-            all = all.harsher(&later.fold(change_of(changed).clone(), |left, later| left.without(change_of(later))));
-        }
-        base.with(&all)
     }
 
     /// Returns whether a message cannot pass because the link is cut. Marks the partitions that cut it as effective.
@@ -373,27 +276,6 @@ impl Network {
         let healed = self.cuts.extract_if(.., |cut| is_healed(cut)).collect();
         self.look_whether_quiet();
         healed
-    }
-
-    /// Makes a change of links.
-    pub fn change(&mut self, LinkEdit { by, fault, links, kinds, replaces }: LinkEdit) {
-        let sides = links.map(|links| links.iter().map(|(from, to)| Sides::new(from, to)).collect());
-        let alone = (self.model.models.len() == 1).then(|| self.model.models[0].with(&self.model.changes[fault]));
-        self.changed.push(Changed { by, fault, sides, kinds, replaces, is_selected: true, effective: false, alone });
-        self.look_whether_quiet();
-    }
-
-    /// Limits the change that occurrence `by` has made to these links.
-    pub fn narrow(&mut self, by: usize, links: &[Ends]) {
-        for changed in self.changed.iter_mut().filter(|changed| changed.by == by) {
-            changed.sides = Some(links.iter().map(|(from, to)| Sides::new(from, to)).collect());
-        }
-    }
-
-    /// Reverts the changes that occurrence `by` has made.
-    pub fn unchange(&mut self, by: usize) {
-        self.changed.retain(|changed| changed.by != by);
-        self.look_whether_quiet();
     }
 
     /// Heals all links and stops all message loss. This is the global stabilization time of partial synchrony (Dwork,

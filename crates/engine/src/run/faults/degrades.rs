@@ -5,8 +5,8 @@
 
 use crate::faults::declared::{Degrade, Kind};
 use crate::faults::plan::{Ends, Links, Window, links_without};
+use crate::network::changed::LinkEdit;
 use crate::network::model::ModelChange;
-use crate::network::state::LinkEdit;
 use crate::run::World;
 use splitbrain_core::node::NodeId;
 use std::collections::BTreeSet;

@@ -1,0 +1,129 @@
+//! Links whose properties faults have changed, and the fates of their messages.
+
+use crate::faults::plan::Ends;
+use crate::network::links::Fate;
+use crate::network::model::{LinkModel, ModelChange};
+use crate::network::sides::Sides;
+use crate::network::state::Network;
+use crate::observe::message_names::is_named;
+use crate::observe::trace::kind_of_value;
+use splitbrain_core::node::{Nanos, NodeId};
+
+/// A new change of links. [`Changed`] explains the fields.
+pub(crate) struct LinkEdit {
+    pub by: usize,
+    pub fault: usize,
+    pub links: Option<Vec<Ends>>,
+    pub kinds: Vec<String>,
+    pub replaces: Vec<usize>,
+}
+
+/// Links whose properties a fault has changed.
+pub(super) struct Changed {
+    /// The occurrence that changed the links.
+    pub by: usize,
+    /// The index of the declared fault, which defines the change.
+    fault: usize,
+    /// The affected directed links, or `None` for all links.
+    sides: Option<Vec<Sides>>,
+    /// The affected kinds of messages. Empty for all kinds.
+    kinds: Vec<String>,
+    /// The earlier occurrences whose values it replaces on its links, even if they are harsher.
+    replaces: Vec<usize>,
+    /// Whether the message that is being sent has one of these kinds.
+    is_selected: bool,
+    /// Whether the change has affected a message so far.
+    effective: bool,
+    /// The properties of the affected links while no other change affects them. `None` if links differ, or have
+    /// healed since.
+    pub alone: Option<LinkModel>,
+}
+
+impl Changed {
+    fn concerns(&self, from: NodeId, to: NodeId) -> bool {
+        let within = |sides: &Vec<Sides>| sides.iter().any(|sides| sides.contain(from, to));
+        self.is_selected && self.sides.as_ref().is_none_or(within)
+    }
+}
+
+impl Network {
+    /// Determines which changes affect the kind of the next message.
+    #[inline(never)]
+    pub fn select(&mut self, message: &dyn std::fmt::Debug) {
+        if self.changed.iter().any(|changed| !changed.kinds.is_empty()) {
+            self.select_kinds(&[&kind_of_value(&message)]);
+        }
+    }
+
+    /// Determines which changes affect the next packet, which has messages of these kinds.
+    pub fn select_kinds(&mut self, kinds: &[&str]) {
+        for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
+            changed.is_selected = kinds.iter().any(|kind| changed.kinds.iter().any(|name| is_named(kind, name)));
+        }
+    }
+
+    /// Determines the fate of a message on a link whose properties have changed. Marks a change as effective if the
+    /// message would have had a different fate without it.
+    #[inline(never)]
+    pub(super) fn changed_fate(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
+        let ends = (from.index(), to.index());
+        let base = self.model.link(from, to);
+        let mut concerning = self.changed.iter().filter(|changed| changed.concerns(from, to));
+        let Some(first) = concerning.next() else { return self.links.fate(ends.0, ends.1, now, base, size) };
+        if let (true, Some(model), None) = (first.effective, &first.alone, concerning.next()) {
+            return self.links.fate(ends.0, ends.1, now, model, size);
+        }
+
+        let active = self.changed_link(from, to, None);
+        for place in 0..self.changed.len() {
+            let changed = &self.changed[place];
+            if changed.effective || !changed.concerns(from, to) {
+                continue;
+            }
+            let without = self.changed_link(from, to, Some(changed.by));
+            if self.links.differs(ends, now, [&active, &without], size) {
+                self.effective.push(changed.by);
+                self.changed[place].effective = true;
+            }
+        }
+        self.links.fate(ends.0, ends.1, now, &active, size)
+    }
+
+    /// Returns the properties of a link with all its changes, except for those of one occurrence.
+    fn changed_link(&self, from: NodeId, to: NodeId, except: Option<usize>) -> LinkModel {
+        let concerning = self.changed.iter().filter(|changed| Some(changed.by) != except && changed.concerns(from, to));
+        let base = self.model.link(from, to);
+        let change_of = |changed: &Changed| &self.model.changes[changed.fault];
+        if self.latest_wins {
+            return concerning.fold(base.clone(), |link, changed| link.with(change_of(changed)));
+        }
+
+        let mut all = ModelChange::default();
+        for changed in concerning.clone() {
+            let later = concerning.clone().filter(|later| later.replaces.contains(&changed.by));
+            all = all.harsher(&later.fold(change_of(changed).clone(), |left, later| left.without(change_of(later))));
+        }
+        base.with(&all)
+    }
+
+    /// Makes a change of links.
+    pub fn change(&mut self, LinkEdit { by, fault, links, kinds, replaces }: LinkEdit) {
+        let sides = links.map(|links| links.iter().map(|(from, to)| Sides::new(from, to)).collect());
+        let alone = (self.model.models.len() == 1).then(|| self.model.models[0].with(&self.model.changes[fault]));
+        self.changed.push(Changed { by, fault, sides, kinds, replaces, is_selected: true, effective: false, alone });
+        self.look_whether_quiet();
+    }
+
+    /// Limits the change that occurrence `by` has made to these links.
+    pub fn narrow(&mut self, by: usize, links: &[Ends]) {
+        for changed in self.changed.iter_mut().filter(|changed| changed.by == by) {
+            changed.sides = Some(links.iter().map(|(from, to)| Sides::new(from, to)).collect());
+        }
+    }
+
+    /// Reverts the changes that occurrence `by` has made.
+    pub fn unchange(&mut self, by: usize) {
+        self.changed.retain(|changed| changed.by != by);
+        self.look_whether_quiet();
+    }
+}
