@@ -7,10 +7,9 @@
 use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::observe::summary::ClientCount;
 use crate::observe::trace::TraceEvent;
-use splitbrain_core::compact::Lookup;
+use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::history::{Event, Stage};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 struct Asked {
@@ -23,15 +22,24 @@ struct Asked {
     /// The number of requests that reached a node. `refused` counts the refusals that nodes sent.
     arrived: u64,
     refused: u64,
-    /// The successful replies from each node, each with its number among all replies from this node to the client.
-    answers: Lookup<NodeId, Vec<(u64, ReplyId)>>,
+    answers: Vec<Answer>,
+}
+
+/// A successful reply.
+struct Answer {
+    from: NodeId,
+    /// Its number among all replies from this node to the client.
+    number: u64,
+    reply: ReplyId,
 }
 
 /// All clients of a schedule.
 pub(crate) struct PlayedClients {
     /// The number of clients. A client that gives up continues under its process number plus this number.
     clients: u32,
-    asked: BTreeMap<RequestId, Asked>,
+    asked: Lookup<RequestId, Asked>,
+    /// The processes that have ever begun an operation.
+    used: LookupSet<u32>,
     /// The current process number of each client, and its open operation.
     processes: SortedMap<ClientId, (u32, Option<RequestId>)>,
     /// The number of replies from each node to each client.
@@ -42,12 +50,12 @@ pub(crate) struct PlayedClients {
 }
 
 impl PlayedClients {
-    /// Creates the clients for a schedule that contains `requests`.
-    pub fn new(operations: Rc<dyn Operations>, requests: impl Iterator<Item = RequestId>) -> Self {
-        let clients = requests.map(|request| request.client.index() as u32).max().map_or(0, |last| last + 1);
+    /// Creates so many clients.
+    pub fn new(operations: Rc<dyn Operations>, clients: u32) -> Self {
         PlayedClients {
             clients,
-            asked: BTreeMap::new(),
+            asked: Lookup::new(),
+            used: LookupSet::new(),
             processes: SortedMap::new(),
             replies: Lookup::new(),
             operations,
@@ -56,13 +64,12 @@ impl PlayedClients {
         }
     }
 
-    /// Starts an operation. Returns the event for the trace, or an error if the schedule is invalid here.
-    pub fn begin(&mut self, now: Nanos, request: RequestId, op: OpId) -> Result<TraceEvent, String> {
+    /// Starts an operation. Returns an error if the schedule is invalid here.
+    pub fn begin(&mut self, now: Nanos, request: RequestId, op: OpId) -> Result<(), String> {
         if self.asked.contains_key(&request) {
             return Err(format!("{request} has already begun"));
         }
-        self.open(now, request, op, true)?;
-        Ok(TraceEvent::Begun { request, op: self.operations.op_text(op) })
+        self.open(now, request, op, true)
     }
 
     /// Registers the arrival of a request at a node, either for the first time or as a retry.
@@ -93,8 +100,9 @@ impl PlayedClients {
         };
         self.processes.insert(client, (process, Some(request)));
         let asked =
-            Asked { op, begun: now, process, by_line, ended: false, arrived: 0, refused: 0, answers: Lookup::new() };
+            Asked { op, begun: now, process, by_line, ended: false, arrived: 0, refused: 0, answers: Vec::new() };
         self.asked.insert(request, asked);
+        self.used.insert(process);
         self.history.push(Event { time: now, process, request, op, stage: Stage::Invoke, rank: None });
         self.count.begun += 1;
         Ok(())
@@ -115,7 +123,7 @@ impl PlayedClients {
         *number += 1;
         let Some(asked) = self.asked.get_mut(&request) else { return };
         match outcome {
-            Outcome::Done(reply) if asked.by_line => asked.answers.entry(node).or_default().push((*number, reply)),
+            Outcome::Done(reply) if asked.by_line => asked.answers.push(Answer { from: node, number: *number, reply }),
             // Only a successful reply ends an operation. After a refusal, the client may retry.
             Outcome::Done(reply) if !asked.ended => self.end(now, request, Stage::Ok(reply)),
             Outcome::Done(_) | Outcome::Unknown => {}
@@ -123,16 +131,21 @@ impl PlayedClients {
         }
     }
 
-    /// Delivers a reply to the client: reply `number` of this node to this request, counted from 1.
-    pub fn answer(&mut self, now: Nanos, node: NodeId, request: RequestId, number: u64) -> Result<TraceEvent, String> {
-        let answers = self.open_by_line(request)?.answers.get(&node).map_or(&[][..], Vec::as_slice);
-        let answer = usize::try_from(number - 1).ok().and_then(|place| answers.get(place)).cloned();
-        let sent = answers.len();
-        let (number, reply) =
-            answer.ok_or_else(|| format!("{node} has not sent it; answers it has sent to {request}: {sent}"))?;
-        let what = TraceEvent::Answered { request, from: node, number, reply: self.operations.reply_text(reply) };
+    /// Delivers a reply to the client: reply `number` of this node to this request, counted from 1. Returns it with its
+    /// number among all replies from this node to the client.
+    pub fn answer(
+        &mut self,
+        now: Nanos,
+        node: NodeId,
+        request: RequestId,
+        number: u64,
+    ) -> Result<(u64, ReplyId), String> {
+        let answers = self.open_by_line(request)?.answers.iter().filter(|answer| answer.from == node);
+        let answer = usize::try_from(number - 1).ok().and_then(|place| answers.clone().nth(place));
+        let &Answer { number, reply, .. } = answer
+            .ok_or_else(|| format!("{node} has not sent it; answers it has sent to {request}: {}", answers.count()))?;
         self.end(now, request, Stage::Ok(reply));
-        Ok(what)
+        Ok((number, reply))
     }
 
     /// Ends an operation as failed. This requires that every attempt was refused.
@@ -153,7 +166,7 @@ impl PlayedClients {
     pub fn give_up(&mut self, now: Nanos, request: RequestId, process: Option<u32>) -> Result<TraceEvent, String> {
         let before = self.open_by_line(request)?.process;
         let process = process.map_or_else(|| self.next_process(before), Ok)?;
-        if self.history.iter().any(|event| event.process == process) {
+        if self.used.contains(&process) && self.history.iter().any(|event| event.process == process) {
             return Err(format!("process {process} has already begun an operation: expected a new number"));
         }
         self.end(now, request, Stage::Info);
@@ -191,7 +204,8 @@ impl PlayedClients {
         }
         // A read with an unknown outcome proves nothing, so it is removed from the history, as in a timed run.
         if stage == Stage::Info && self.operations.reads_only(op) {
-            self.history.retain(|event| event.request != request);
+            let invoked = self.history.iter().rposition(|event| event.request == request);
+            self.history.remove(invoked.expect("the read has begun"));
             self.count.unknown_reads.push(asked.begun);
         } else {
             self.history.push(Event { time: now, process, request, op, stage, rank: None });

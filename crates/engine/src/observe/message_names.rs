@@ -35,19 +35,24 @@ pub(crate) fn is_named(kind: &str, name: &str) -> bool {
 
 /// Returns the kind of a value without formatting all of it.
 pub fn kind_of_value(value: &impl fmt::Debug) -> String {
+    let mut kind = String::new();
+    write_kind(&mut kind, value);
+    kind
+}
+
+/// Appends the kind of a value to a text.
+pub(crate) fn write_kind(text: &mut String, value: &dyn fmt::Debug) {
     /// Stops the formatting at the first character that cannot belong to the kind.
-    struct Head(String);
-    impl fmt::Write for Head {
+    struct Head<'t>(&'t mut String);
+    impl fmt::Write for Head<'_> {
         fn write_str(&mut self, text: &str) -> fmt::Result {
             let kind = kind_of(text);
             self.0.push_str(kind);
             if kind.len() < text.len() { Err(fmt::Error) } else { Ok(()) }
         }
     }
-    let mut head = Head(String::new());
     // The error only says that the rest was not needed.
-    let _ = fmt::write(&mut head, format_args!("{value:?}"));
-    head.0
+    let _ = fmt::write(&mut Head(text), format_args!("{value:?}"));
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

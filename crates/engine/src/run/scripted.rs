@@ -1,6 +1,11 @@
 //! Runs a schedule. Only the events in its lines occur.
 
+mod delivery;
+mod names;
+mod origins;
 mod transport;
+
+pub(in crate::run) use origins::{Origin, Origins};
 
 use crate::clients::scripted::PlayedClients;
 use crate::cluster::clocks::Clock;
@@ -12,7 +17,7 @@ use crate::erased::{AnyOp, AnyOutcome, Blueprint, Layout};
 use crate::faults::plan::Remains;
 use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, Summary, Unplayable};
-use crate::observe::trace::MessageName;
+use crate::observe::trace::TraceEvent;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted::transport::ScriptedTransport;
 use splitbrain_core::node::order::Order;
@@ -37,11 +42,30 @@ pub struct Script<O> {
     pub record: bool,
 }
 
+/// What the lines of a schedule need from its cluster.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::run) struct Needs {
+    clients: u32,
+    /// Whether the disks must be able to rebuild their images.
+    keeps_records: bool,
+}
+
 impl<O> Script<O> {
     /// Returns the number of choices at the beginning of the schedule. They belong to the start of the nodes.
     pub(in crate::run) fn choices_ahead(&self) -> usize {
         let is_ahead = |line: &&Line<O>| matches!(line.what, ScheduleStep::Choose(..) | ScheduleStep::Salt(_));
         self.lines.iter().take_while(is_ahead).count()
+    }
+
+    pub(in crate::run) fn needs(&self) -> Needs {
+        let requests = self.lines.iter().filter_map(|line| line.what.request());
+        let destroys_records = |line: &Line<O>| {
+            matches!(line.what, ScheduleStep::Corrupt(..) | ScheduleStep::EmptyDisk(_) | ScheduleStep::Sync(_, _, true))
+        };
+        Needs {
+            clients: requests.map(|request| request.client.index() as u32 + 1).max().unwrap_or(0),
+            keeps_records: self.lines.iter().any(destroys_records),
+        }
     }
 
     /// Returns the salt in the first line, or 0.
@@ -58,12 +82,12 @@ impl<O> Script<O> {
 /// # Panics
 /// If the engine itself fails. A panic in a node is reported as a violation.
 pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
-    play_with(script, script.record, blueprint, &mut |run| run.play_all(script))
+    play_with(script, script.needs(), script.record, blueprint, &mut |run| run.play_all(script))
 }
 
 /// Runs a schedule. The run stalls if the nodes that are up still wait for something at its end.
 pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
-    play_with(script, script.record, blueprint, &mut |run| {
+    play_with(script, script.needs(), script.record, blueprint, &mut |run| {
         run.play_all(script)?;
         let up: Vec<bool> = NodeId::all(script.nodes).map(|id| run.cluster.is_up(id)).collect();
         run.waits_for = run.nodes.oracle().is_quiescent(&up).err();
@@ -74,6 +98,7 @@ pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome
 /// Prepares a cluster, and lets `play` run the lines of the schedule.
 pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
+    needs: Needs,
     record: bool,
     Blueprint { family, operations, build, revision, mut surroundings, .. }: Blueprint,
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
@@ -85,13 +110,13 @@ pub(in crate::run) fn play_with(
         Ok(nodes) => nodes,
         Err(panic) => return AnyOutcome::of_nothing(family, &*operations, panic, record),
     };
-    for id in NodeId::all(script.nodes) {
+    for id in NodeId::all(script.nodes).filter(|_| needs.keeps_records) {
         nodes.disk(id).keep_persisted_log();
     }
 
     let choices = (0..script.nodes).map(|_| Choices::scripted([])).collect();
     let judge = Judge::new(family, &script.except, &script.watched, &[]);
-    let clients = PlayedClients::new(operations, script.lines.iter().filter_map(|line| line.what.request()));
+    let clients = PlayedClients::new(operations, needs.clients);
     let mut run = ScriptedRun {
         cluster: Cluster::new(judge, choices, script.immediate, record, &surroundings),
         nodes,
@@ -186,14 +211,23 @@ impl ScriptedRun {
     /// Plays a line about a client, in which no node takes a step.
     fn of_client(&mut self, what: &ScheduleStep<AnyOp>) -> Result<(), String> {
         let (clients, now) = (&mut self.transport.clients, self.cluster.now);
-        let what = match what {
-            ScheduleStep::Begin(request, op) => clients.begin(now, *request, clients.operations.adopt(op))?,
-            ScheduleStep::Answer(node, request, number) => clients.answer(now, *node, *request, *number)?,
-            ScheduleStep::Fail(request) => clients.fail(now, *request)?,
-            ScheduleStep::GiveUp(request, process) => clients.give_up(now, *request, *process)?,
-            _ => return Ok(()),
+        let is_recording = self.cluster.is_recording();
+        let what = match *what {
+            ScheduleStep::Begin(request, ref op) => {
+                let op = clients.operations.adopt(op);
+                clients.begin(now, request, op)?;
+                is_recording.then(|| TraceEvent::Begun { request, op: clients.operations.op_text(op) })
+            }
+            ScheduleStep::Answer(from, request, number) => {
+                let (number, reply) = clients.answer(now, from, request, number)?;
+                let reply = is_recording.then(|| clients.operations.reply_text(reply));
+                reply.map(|reply| TraceEvent::Answered { request, from, number, reply })
+            }
+            ScheduleStep::Fail(request) => Some(clients.fail(now, request)?),
+            ScheduleStep::GiveUp(request, process) => Some(clients.give_up(now, request, process)?),
+            _ => None,
         };
-        if let Some(recording) = &mut self.cluster.recording {
+        if let (Some(recording), Some(what)) = (&mut self.cluster.recording, what) {
             recording.add(now, self.cluster.steps, None, what);
         }
         Ok(())
@@ -215,11 +249,7 @@ impl ScriptedRun {
             ScheduleStep::Fire(node, timer) => self.fire(*node, timer)?,
             ScheduleStep::Order(node, order) => self.order(*node, *order)?,
             ScheduleStep::Deliver(from, to, name) => self.deliver(*from, *to, name)?,
-            ScheduleStep::Drop(from, to, name) => {
-                self.transport.sent(*from, *to, name)?;
-                self.transport.in_flight.insert((*from, *to, name.clone()), None);
-                self.transport.traffic.lost += 1;
-            }
+            ScheduleStep::Drop(from, to, name) => self.drop_message(*from, *to, name)?,
             ScheduleStep::Request(node, request, op) => {
                 self.up(*node)?;
                 let op = self.transport.clients.operations.adopt(op);
@@ -347,44 +377,6 @@ impl ScriptedRun {
         self.up(node)?;
         let timer = self.nodes.timer_for(node, external::Event::Order(order), &mut self.transport);
         self.nodes.fire(node, timer.ok_or("only servers take orders")?, &mut self.cluster, &mut self.transport);
-        Ok(())
-    }
-
-    fn fire(&mut self, node: NodeId, timer: &str) -> Result<(), String> {
-        self.up(node)?;
-        for event in external::Event::PLAIN {
-            if let Some(id) = self.nodes.timer_for(node, event, &mut self.transport)
-                && self.transport.timer_names[node.index()][id.0 as usize] == timer
-            {
-                self.nodes.fire(node, id, &mut self.cluster, &mut self.transport);
-                return Ok(());
-            }
-        }
-
-        let timers = &mut self.transport.timers[node.index()];
-        let Some((found, due)) = timers.get(timer).copied() else {
-            let set = timers.keys().cloned().collect::<Vec<_>>().join(", ");
-            let set = if set.is_empty() { "it has set none".to_owned() } else { format!("it has set {set}") };
-            return Err(format!("{node} has not set this timer; {set}"));
-        };
-        let is_early = self.transport.clocks[node.index()].read(self.cluster.now) < due;
-        if is_early && !self.transport.timers_are_free {
-            return Err(format!("this timer does not expire before {due}"));
-        }
-        self.cluster.is_timeless |= is_early;
-        timers.remove(timer);
-        self.nodes.fire(node, found, &mut self.cluster, &mut self.transport);
-        Ok(())
-    }
-
-    fn deliver(&mut self, from: NodeId, to: NodeId, name: &MessageName) -> Result<(), String> {
-        self.up(to)?;
-        if self.transport.cuts.iter().any(|(cut, off)| cut.contains(&from) && off.contains(&to)) {
-            return Err("the link is cut".to_owned());
-        }
-        let envelope = self.transport.sent(from, to, name)?;
-        self.transport.traffic.delivered += 1;
-        self.nodes.deliver(&envelope, &mut self.cluster, &mut self.transport);
         Ok(())
     }
 

@@ -9,102 +9,12 @@
 
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyOp, AnyOutcome, Blueprint};
-use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
-use crate::run::scripted::{Script, ScriptedRun, play_with};
+use crate::run::scripted::{Needs, Origin, Origins, Script, ScriptedRun, play_with};
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Choices, Nanos, NodeId, RequestId};
 use std::collections::BTreeMap;
 use std::ops::Range;
-
-/// The number of the latest messages and timers among which one may take the place of another.
-const LOOK_BACK: usize = 500;
-
-/// Where a message or a timer comes from.
-#[derive(Clone, Copy, Debug)]
-struct Origin {
-    /// The index of the line plus 1. The start of the nodes has 0.
-    step: usize,
-    /// The number of those of the same kind and link that this step has made before.
-    earlier: usize,
-}
-
-/// A message that was sent, or a timer with a value in its name, such as `doubt(t1.3)`, that was set.
-#[derive(Clone, Debug)]
-struct Made {
-    step: usize,
-    from: NodeId,
-    to: NodeId,
-    /// A timer has its whole name as its kind, and the number 0.
-    name: MessageName,
-    is_used: bool,
-}
-
-impl Made {
-    /// Returns whether it could take the place of the message or the timer that a line names.
-    fn is_like(&self, what: &ScheduleStep<AnyOp>) -> bool {
-        match what {
-            ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
-                self.name.number > 0 && (self.from, self.to) == (*from, *to) && self.name.kind == name.kind
-            }
-            ScheduleStep::Fire(node, timer) => {
-                self.name.number == 0 && self.to == *node && kind_of_timer(&self.name.kind) == kind_of_timer(timer)
-            }
-            _ => false,
-        }
-    }
-}
-
-fn kind_of_timer(name: &str) -> &str {
-    name.split(|c: char| !c.is_alphanumeric()).next().unwrap_or(name)
-}
-
-/// All that the steps so far have made, in their order.
-#[derive(Clone, Debug, Default)]
-pub(in crate::run) struct Origins {
-    step: usize,
-    made: Vec<Made>,
-}
-
-impl Origins {
-    pub fn begin_step(&mut self, step: usize) {
-        self.step = step;
-    }
-
-    pub fn sent(&mut self, from: NodeId, to: NodeId, name: &MessageName) {
-        self.made.push(Made { step: self.step, from, to, name: name.clone(), is_used: false });
-    }
-
-    pub fn set(&mut self, node: NodeId, timer: &str) {
-        if kind_of_timer(timer) != timer {
-            self.sent(node, node, &MessageName { kind: timer.to_owned(), number: 0 });
-        }
-    }
-
-    /// Returns the origin of what has this index, and is named by `what`.
-    fn origin_of(&self, index: usize, what: &ScheduleStep<AnyOp>) -> Origin {
-        let step = self.made[index].step;
-        let same_step = self.made[..index].iter().rev().take_while(|made| made.step == step);
-        Origin { step, earlier: same_step.filter(|made| made.is_like(what)).count() }
-    }
-
-    /// Returns the present name of what a line names. If that was not made, and the run `is_loose`, returns the name of
-    /// the latest one like it that an earlier step has made and no step has used.
-    fn find(&mut self, origin: Origin, what: &ScheduleStep<AnyOp>, is_loose: bool) -> Option<MessageName> {
-        let first = self.made.partition_point(|made| made.step < origin.step);
-        let (before, rest) = self.made.split_at_mut(first);
-        let same_step = rest.iter_mut().take_while(|made| made.step == origin.step);
-
-        let found = match same_step.filter(|made| made.is_like(what)).nth(origin.earlier) {
-            None if is_loose => {
-                before.iter_mut().rev().take(LOOK_BACK).find(|made| !made.is_used && made.is_like(what))
-            }
-            found => found,
-        }?;
-        found.is_used = true;
-        Some(found.name.clone())
-    }
-}
 
 /// How a part of a schedule is played.
 #[derive(Clone, Copy, Debug, Default)]
@@ -130,6 +40,7 @@ struct Unit {
 #[derive(Clone, Debug)]
 pub struct AnySteps {
     script: Script<AnyOp>,
+    needs: Needs,
     units: Vec<Unit>,
     /// Whether the steps happen at their recorded times.
     keeps_time: bool,
@@ -138,35 +49,17 @@ pub struct AnySteps {
 impl AnySteps {
     /// Plays a script once to find its steps.
     pub fn of(script: Script<AnyOp>, blueprint: Blueprint) -> Self {
-        let mut steps = AnySteps { units: units(&script), script, keeps_time: false };
-        let (mut origins, mut reads_clock) = (Origins::default(), false);
-        play_with(&steps.script, false, blueprint, &mut |run| {
+        let (needs, mut units, mut keeps_time) = (script.needs(), units(&script), false);
+        play_with(&script, needs, false, blueprint, &mut |run| {
             run.transport.origins = Some(Origins::default());
-            let played = run.play_all(&steps.script);
+            let played = run.play_all(&script);
             // After an impossible line, a node may still read its clock.
-            let has_times = steps.script.lines.iter().any(|line| line.at.is_some());
-            reads_clock = run.transport.clock_was_read || (played.is_err() && has_times);
-            origins = run.transport.origins.take().unwrap_or_default();
+            let has_times = script.lines.iter().any(|line| line.at.is_some());
+            keeps_time = run.transport.clock_was_read || (played.is_err() && has_times);
+            units.iter_mut().for_each(|unit| unit.origin = origin_of(&script.lines[unit.line].what, unit.line, run));
             played
         });
-        let mut by_name: Lookup<(NodeId, NodeId, &MessageName), Vec<usize>> = Lookup::new();
-        for (index, made) in origins.made.iter().enumerate() {
-            by_name.entry((made.from, made.to, &made.name)).or_default().push(index);
-        }
-        for unit in &mut steps.units {
-            let what = &steps.script.lines[unit.line].what;
-            let (from, to, name) = match what {
-                ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => (from, to, name.clone()),
-                ScheduleStep::Fire(node, timer) => (node, node, MessageName { kind: timer.clone(), number: 0 }),
-                _ => continue,
-            };
-            // A timer can be set several times.
-            let indexes = by_name.get(&(*from, *to, &name)).map_or(&[][..], Vec::as_slice);
-            let earlier = indexes.partition_point(|index| origins.made[*index].step <= unit.line);
-            unit.origin = indexes[..earlier].last().map(|index| origins.origin_of(*index, what));
-        }
-        steps.keeps_time = reads_clock;
-        steps
+        AnySteps { script, needs, units, keeps_time }
     }
 
     /// Returns the number of steps.
@@ -226,7 +119,7 @@ impl AnySteps {
     /// Returns the outcome, and the indexes of the steps that took place.
     pub fn play(&self, kept: &[usize], playing: Playing, blueprint: Blueprint) -> (AnyOutcome, Vec<usize>) {
         let mut steps = Vec::with_capacity(kept.len());
-        let outcome = play_with(&self.script, playing.record, blueprint, &mut |run| {
+        let outcome = play_with(&self.script, self.needs, playing.record, blueprint, &mut |run| {
             run.transport.origins = Some(Origins::default());
             run.transport.timers_are_free = !self.keeps_time;
             let ahead = &self.script.lines[..self.script.choices_ahead()];
@@ -254,25 +147,49 @@ impl AnySteps {
 
     /// Plays a step. Returns whether it was possible.
     fn play_unit(&self, unit: &Unit, is_loose: bool, run: &mut ScriptedRun) -> bool {
-        if let Some(origins) = &mut run.transport.origins {
-            origins.begin_step(unit.line + 1);
-        }
         if self.keeps_time {
             run.cluster.now = run.cluster.now.max(unit.at);
         }
-        let what = &self.script.lines[unit.line].what;
-        let found = unit.origin.zip(run.transport.origins.as_mut()).map(|(at, all)| all.find(at, what, is_loose));
-        let renamed = match (what, found) {
-            (ScheduleStep::Deliver(from, to, _), Some(name)) => {
-                name.map(|name| ScheduleStep::Deliver(*from, *to, name))
+        let transport = &mut run.transport;
+        origins(&mut transport.origins).begin_step(unit.line + 1);
+
+        match (&self.script.lines[unit.line].what, unit.origin) {
+            (what @ (ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name)), Some(origin)) => {
+                let Some(channel) = transport.names.channel(*from, *to, &name.kind) else { return false };
+                let found = origins(&mut transport.origins).find_message(channel, origin, is_loose);
+                found.is_some_and(|number| match what {
+                    ScheduleStep::Drop(..) => run.try_to_drop(channel, number),
+                    _ => run.try_to_deliver(channel, number),
+                })
             }
-            (ScheduleStep::Drop(from, to, _), Some(name)) => name.map(|name| ScheduleStep::Drop(*from, *to, name)),
-            (ScheduleStep::Fire(node, _), Some(Some(name))) => Some(ScheduleStep::Fire(*node, name.kind)),
+            (ScheduleStep::Fire(node, timer), origin) => {
+                let made = origin.and_then(|origin| Some((transport.timer_kind(*node, timer)?, origin)));
+                let found = made.and_then(|(kind, at)| origins(&mut transport.origins).find_timer(kind, at, is_loose));
+                let timer = found.unwrap_or_else(|| transport.names.add(timer));
+                run.try_to_fire(*node, timer)
+            }
             // The sync may cover fewer records now.
-            (ScheduleStep::Sync(node, _, lie), ..) => Some(ScheduleStep::Sync(*node, None, *lie)),
-            _ => return run.play_step(what).is_ok(),
-        };
-        renamed.is_some_and(|what| run.play_step(&what).is_ok())
+            (ScheduleStep::Sync(node, _, lie), _) => run.play_step(&ScheduleStep::Sync(*node, None, *lie)).is_ok(),
+            (what, _) => run.play_step(what).is_ok(),
+        }
+    }
+}
+
+fn origins(recorded: &mut Option<Origins>) -> &mut Origins {
+    recorded.as_mut().expect("a part of a schedule records its origins")
+}
+
+/// Returns the origin of the message or the timer that a line names, in a run that has played the whole schedule.
+fn origin_of(what: &ScheduleStep<AnyOp>, line: usize, ScriptedRun { transport, .. }: &ScriptedRun) -> Option<Origin> {
+    let origins = transport.origins.as_ref()?;
+    match what {
+        ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
+            origins.of_message(transport.names.channel(*from, *to, &name.kind)?, name.number, line)
+        }
+        ScheduleStep::Fire(node, timer) => {
+            origins.of_timer(transport.timer_kind(*node, timer)?, transport.names.get(timer)?, line)
+        }
+        _ => None,
     }
 }
 

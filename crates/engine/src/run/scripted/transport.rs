@@ -7,27 +7,40 @@ use crate::cluster::disk::Loss;
 use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, Timer, TimerId};
 use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::network::state::Traffic;
-use crate::observe::trace::{MessageName, Sent, kind_of_value};
+use crate::observe::trace::{MessageName, Sent};
 use crate::run::schedule::timer_name;
-use crate::run::subset::Origins;
-use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, Span};
-use std::collections::BTreeMap;
+use crate::run::scripted::names::{Channel, Name, Names};
+use crate::run::scripted::origins::{Origins, TimerKind, kind_of_timer};
+use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap, Span};
 use std::fmt::Debug;
 
-type MessageKey = (NodeId, NodeId, MessageName);
+/// A timer that a node has ever set.
+#[derive(Clone, Copy)]
+pub(in crate::run) struct KnownTimer {
+    pub name: Name,
+    /// `None` if its name has no value.
+    kind: Option<Name>,
+}
+
+/// A timer that is set.
+#[derive(Clone, Copy)]
+pub(in crate::run) struct SetTimer {
+    pub id: TimerId,
+    /// The earliest time on the node's clock at which it expires in a timed run.
+    pub due: Nanos,
+}
 
 /// Keeps messages and timers until a line of the schedule uses them.
 pub(in crate::run) struct ScriptedTransport {
-    /// All messages sent so far. `None` if a line has dropped the message.
-    pub in_flight: Lookup<MessageKey, Option<Envelope>>,
-    /// The number of messages that each link has carried. `kinds` counts them by kind.
+    pub names: Names,
+    /// All messages sent so far, in their order. `None` if a line has dropped the message.
+    in_flight: Lookup<Channel, Vec<Option<Envelope>>>,
+    /// The number of messages that each link has carried.
     carried: Lookup<(NodeId, NodeId), u64>,
-    kinds: BTreeMap<(NodeId, NodeId, String), u64>,
-    /// The timers that are set, each with the earliest time on the node's clock at which it expires in a timed run.
-    pub timers: Vec<BTreeMap<String, (TimerId, Nanos)>>,
-    /// The names of all timers that each node has ever set, by their numbers.
-    pub timer_names: Vec<Vec<String>>,
+    pub timers: Vec<SortedMap<Name, SetTimer>>,
+    /// The timers of each node, by their numbers.
+    pub known_timers: Vec<Vec<KnownTimer>>,
     pub clocks: Vec<Clock>,
     /// Whether a node has read its clock, so that its behavior depends on the time.
     pub clock_was_read: bool,
@@ -44,11 +57,11 @@ pub(in crate::run) struct ScriptedTransport {
 impl ScriptedTransport {
     pub fn new(nodes: u32, clients: PlayedClients, revision: Revision) -> Self {
         ScriptedTransport {
+            names: Names::default(),
             in_flight: Lookup::new(),
             carried: Lookup::new(),
-            kinds: BTreeMap::new(),
-            timers: vec![BTreeMap::new(); nodes as usize],
-            timer_names: vec![Vec::new(); nodes as usize],
+            timers: vec![SortedMap::new(); nodes as usize],
+            known_timers: vec![Vec::new(); nodes as usize],
             clocks: vec![Clock::TRUE; nodes as usize],
             clock_was_read: false,
             timers_are_free: true,
@@ -60,40 +73,47 @@ impl ScriptedTransport {
         }
     }
 
-    /// The first schedules had one kind for all messages of inner logs, which now have a scope, as in `g3:Vote`.
-    fn kind_in_schedule(&self, message: &dyn AnyMessage) -> String {
-        let kind = kind_of_value(&message);
-        if self.revision == Revision::First && kind.contains(':') { "Log".to_owned() } else { kind }
+    /// Returns the place of a message that was sent. It is empty if a line has dropped the message.
+    pub fn message(&mut self, channel: Channel, number: u64) -> Option<&mut Option<Envelope>> {
+        self.in_flight.get_mut(&channel)?.get_mut(usize::try_from(number.checked_sub(1)?).ok()?)
     }
 
     /// Finds a message that a line names, or says why it cannot arrive.
-    pub fn sent(&self, from: NodeId, to: NodeId, name: &MessageName) -> Result<Envelope, String> {
-        match self.in_flight.get(&(from, to, name.clone())) {
-            Some(Some(sent)) => Ok(*sent),
-            Some(None) => Err("it was dropped".to_owned()),
+    pub fn sent(&mut self, from: NodeId, to: NodeId, name: &MessageName) -> Result<Channel, String> {
+        let channel = self.names.channel(from, to, &name.kind);
+        match channel.and_then(|channel| Some((channel, self.message(channel, name.number)?.is_some()))) {
+            Some((channel, true)) => Ok(channel),
+            Some((_, false)) => Err("it was dropped".to_owned()),
             None => {
-                let on_link = self.kinds.iter().filter(|((f, t, _), _)| *f == from && *t == to);
-                let so_far: Vec<String> = on_link.map(|((_, _, kind), count)| format!("{count} {kind}")).collect();
+                let mut on_link = self.in_flight.sorted_where(|channel, _| (channel.from, channel.to) == (from, to));
+                on_link.compact_sort_by_key(|(channel, _)| self.names.text(channel.kind));
+                let count =
+                    |(channel, sent): &(&Channel, &Vec<_>)| format!("{} {}", sent.len(), self.names.text(channel.kind));
+                let so_far: Vec<String> = on_link.iter().map(count).collect();
                 let so_far = if so_far.is_empty() { "nothing".to_owned() } else { so_far.join(", ") };
                 Err(format!("it was not sent; {from} has sent {to} so far: {so_far}"))
             }
         }
     }
+
+    /// Returns `None` if no node has set a timer of the same kind.
+    pub fn timer_kind(&self, node: NodeId, timer: &str) -> Option<TimerKind> {
+        Some(TimerKind { node, kind: self.names.get(kind_of_timer(timer))? })
+    }
 }
 
 impl Transport for ScriptedTransport {
     fn send(&mut self, _: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
-        let kind = self.kind_in_schedule(message);
+        let channel = Channel { from, to, kind: self.names.add_kind_of(message, self.revision) };
         self.traffic.sent += 1;
         let carried = self.carried.entry((from, to)).or_default();
         *carried += 1;
-        let count = self.kinds.entry((from, to, kind.clone())).or_default();
-        *count += 1;
-        let name = MessageName { kind, number: *count };
+
+        let sent = self.in_flight.entry(channel).or_default();
+        sent.push(Some(Envelope { from, to, number: *carried, message: id }));
         if let Some(origins) = &mut self.origins {
-            origins.sent(from, to, &name);
+            origins.sent(channel, sent.len() as u64);
         }
-        self.in_flight.insert((from, to, name), Some(Envelope { from, to, number: *carried, message: id }));
         // A schedule can deliver a message any number of times.
         Sending { fate: Sent::OnItsWay, number: *carried, copies: u32::MAX }
     }
@@ -113,20 +133,22 @@ impl Transport for ScriptedTransport {
     }
 
     fn add_timer(&mut self, node: NodeId, timer: &dyn Debug) {
-        self.timer_names[node.index()].push(timer_name(&format!("{timer:?}")));
+        let text = timer_name(&format!("{timer:?}"));
+        let kind = Some(kind_of_timer(&text)).filter(|kind| *kind != text).map(|kind| self.names.add(kind));
+        self.known_timers[node.index()].push(KnownTimer { name: self.names.add(&text), kind });
     }
 
-    fn set_timer(&mut self, now: Nanos, Timer { node, id: timer, .. }: Timer, after: Span) {
+    fn set_timer(&mut self, now: Nanos, Timer { node, id, .. }: Timer, after: Span) {
         let due = self.clocks[node.index()].read(now) + after.min;
-        let name = self.timer_names[node.index()][timer.0 as usize].clone();
-        if let Some(origins) = &mut self.origins {
-            origins.set(node, &name);
+        let KnownTimer { name, kind } = self.known_timers[node.index()][id.0 as usize];
+        if let (Some(origins), Some(kind)) = (&mut self.origins, kind) {
+            origins.set(TimerKind { node, kind }, name);
         }
-        self.timers[node.index()].insert(name, (timer, due));
+        self.timers[node.index()].insert(name, SetTimer { id, due });
     }
 
     fn cancel_timer(&mut self, node: NodeId, timer: TimerId) {
-        self.timers[node.index()].remove(&self.timer_names[node.index()][timer.0 as usize]);
+        self.timers[node.index()].remove(&self.known_timers[node.index()][timer.0 as usize].name);
     }
 
     fn crashed(&mut self, _: Nanos, node: NodeId, _: u32, _: Loss) {
