@@ -3,11 +3,13 @@
 
 use crate::atomic_commit::{Decision, Key, Step, Txn, Value};
 use splitbrain_core::node::SortedMap;
+use std::sync::Arc;
+
 /// A site: the values of its keys, and the parts of transactions that it has prepared but not finished.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Model {
     values: SortedMap<Key, Value>,
-    in_doubt: SortedMap<Txn, Vec<Step>>,
+    in_doubt: SortedMap<Txn, Arc<[Step]>>,
 }
 
 impl Model {
@@ -42,21 +44,18 @@ impl Model {
     }
 
     /// Records that the site has prepared a part.
-    pub fn prepare(&mut self, txn: Txn, steps: Vec<Step>) {
+    pub fn prepare(&mut self, txn: Txn, steps: Arc<[Step]>) {
         self.in_doubt.insert(txn, steps);
     }
 
     /// Finishes a transaction. If the site has not prepared it, nothing changes.
     pub fn finish(&mut self, txn: Txn, decision: Decision) {
-        let Some(mut steps) = self.in_doubt.remove(&txn) else { return };
-        if decision == Decision::Commit {
-            for key in steps.iter().map(|step| step.key()) {
-                self.values.entry(key).or_insert_with(|| key.initial());
-            }
-            steps.retain(|step| !step.only_reads());
-            // If a step is impossible, this was reported when the site prepared it.
-            let _ = execute(&mut self.values, &steps);
+        let Some(steps) = self.in_doubt.remove(&txn).filter(|_| decision == Decision::Commit) else { return };
+        for key in steps.iter().map(|step| step.key()) {
+            self.values.entry(key).or_insert_with(|| key.initial());
         }
+        // If a step is impossible, this was reported when the site prepared it.
+        let _ = execute(&mut self.values, steps.iter().filter(|step| !step.only_reads()));
     }
 
     /// Returns the transactions that are in doubt here.
@@ -71,7 +70,10 @@ impl Model {
 }
 
 /// Executes steps in order. All of their keys must exist in `values`. Returns the results of the reads.
-pub(super) fn execute(values: &mut SortedMap<Key, Value>, steps: &[Step]) -> Result<Vec<Value>, String> {
+pub(super) fn execute<'s>(
+    values: &mut SortedMap<Key, Value>,
+    steps: impl IntoIterator<Item = &'s Step>,
+) -> Result<Vec<Value>, String> {
     let mut reads = Vec::new();
     for step in steps {
         let value = values.get_mut(&step.key()).expect("a key that is touched is there");
@@ -97,8 +99,8 @@ mod tests {
         Txn { epoch: 1, number }
     }
 
-    fn steps(text: &str) -> Vec<Step> {
-        parse_op(text).unwrap().steps
+    fn steps(text: &str) -> Arc<[Step]> {
+        parse_op(text).unwrap().steps.into()
     }
 
     #[test]

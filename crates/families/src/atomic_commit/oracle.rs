@@ -11,6 +11,7 @@ use crate::atomic_commit::{AtomicCommit, CommitFact, Decision, IMPOSSIBLE, Op, P
 use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_setting};
+use std::sync::Arc;
 
 /// The memory of all checks of the family.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -133,7 +134,7 @@ impl CommitOracle {
                 self.logs.observe_in_all(&Observed::Lost(node), results);
             }
             Observed::Holds(_, CommitFact::Prepared { site, txn, steps, .. }) => {
-                self.stores.entry(*site).or_default().prepare(*txn, steps.clone());
+                self.stores.entry(*site).or_default().prepare(*txn, steps[..].into());
             }
             Observed::Holds(_, CommitFact::Finished { site, txn, decision }) => {
                 self.stores.entry(*site).or_default().finish(*txn, *decision);
@@ -239,11 +240,12 @@ impl CommitOracle {
                 results.check(place::READS_CURRENT, ensure(first == reads, evidence));
             }
             if share.finished.is_none() {
-                self.stores.entry(site).or_default().prepare(txn, steps.to_vec());
+                self.stores.entry(site).or_default().prepare(txn, steps.into());
             }
             return;
         }
-        share.prepared = Some((steps.to_vec(), reads.to_vec()));
+        let kept: Arc<[Step]> = steps.into();
+        share.prepared = Some((kept.clone(), reads.to_vec()));
         if share.finished.is_some() {
             return;
         }
@@ -258,7 +260,7 @@ impl CommitOracle {
             Err(why) => Err(format!("{site} prepared {txn}, but {why}")),
         };
         results.check(place::READS_CURRENT, current);
-        store.prepare(txn, steps.to_vec());
+        store.prepare(txn, kept);
     }
 
     fn decided(&mut self, node: NodeId, txn: Txn, decision: Decision, results: &mut Findings) {
@@ -268,7 +270,7 @@ impl CommitOracle {
         } else if self.of(txn).shares.values().all(|share| share.finished.is_none()) {
             self.votes.abort_chosen(node, txn, results);
         }
-        let progress = self.of(txn);
+        let progress = self.transactions.entry(txn).or_default();
         // The coordinator may repeat a decision, after a restart or from another of its nodes.
         if progress.decided == Some(decision) {
             return;
@@ -278,16 +280,18 @@ impl CommitOracle {
         });
         let agrees = progress.agrees(txn, None, decision);
         progress.decided = Some(decision);
-        self.comes_to(txn, decision, results);
+        progress.allows(txn, decision, self.sites, self.crashes, results);
         results.check(place::IRREVOCABILITY, reversed);
         results.check(place::AGREEMENT, agrees);
         if decision == Decision::Commit {
-            self.has_committed(txn, results);
+            let (request, is_unfinished) = (progress.request(), progress.is_unfinished(self.sites));
+            self.has_committed(txn, request, results);
+            self.note_unfinished(txn, is_unfinished);
         }
     }
 
     fn finished(&mut self, site: Site, txn: Txn, decision: Decision, results: &mut Findings) {
-        let progress = self.of(txn);
+        let progress = self.transactions.entry(txn).or_default();
         let before = progress.shares.entry(site).or_default().finished;
         if before == Some(decision) {
             // A site whose disk has lost the record is in doubt again and finishes a second time.
@@ -300,64 +304,42 @@ impl CommitOracle {
             ))
         });
         let agrees = progress.agrees(txn, Some(site), decision);
-        self.comes_to(txn, decision, results);
+        progress.allows(txn, decision, self.sites, self.crashes, results);
         results.check(place::IRREVOCABILITY, reversed);
         results.check(place::AGREEMENT, agrees);
-        self.of(txn).shares.entry(site).or_default().finished = Some(decision);
+
+        progress.shares.entry(site).or_default().finished = Some(decision);
+        let (request, is_unfinished) = (progress.request(), progress.is_unfinished(self.sites));
         if decision == Decision::Commit {
-            self.has_committed(txn, results);
+            self.has_committed(txn, request, results);
         }
         self.stores.entry(site).or_default().finish(txn, decision);
-        self.note_unfinished(txn);
+        self.note_unfinished(txn, is_unfinished);
     }
 
-    /// Checks whether this decision is allowed at all. This comes before the check for agreement, because a decision
-    /// without the necessary votes is wrong whatever the others decide.
-    fn comes_to(&mut self, txn: Txn, decision: Decision, results: &mut Findings) {
-        let (sites, crashes) = (self.sites, self.crashes);
-        let progress = self.of(txn);
-        match decision {
-            Decision::Abort => results.check(place::ABORT_NON_TRIVIALITY, progress.may_abort(txn, crashes)),
-            Decision::Commit => {
-                results.check(place::COMMIT_VALIDITY, progress.may_commit(txn, sites));
-                if let Some(all_know) = progress.all_know(txn, sites) {
-                    results.check(place::NO_COMMIT_WHILE_UNCERTAIN, all_know);
-                }
-            }
-        }
+    /// Handles a sign that a transaction has committed, at a site or at the coordinator.
+    fn has_committed(&mut self, txn: Txn, request: Option<RequestId>, results: &mut Findings) {
+        let Some(request) = request else { return };
+        let first = *self.committed.entry(request).or_insert(txn);
+        results.check(place::EXACTLY_ONCE, self.once(txn, first, request));
     }
 
-    /// Handles the first sign that a transaction has committed, at a site or at the coordinator.
-    fn has_committed(&mut self, txn: Txn, results: &mut Findings) {
-        if let Some((request, _)) = self.of(txn).begun {
-            results.check(place::EXACTLY_ONCE, self.once(txn, request));
-            self.committed.entry(request).or_insert(txn);
-        }
-        self.note_unfinished(txn);
-    }
-
-    fn note_unfinished(&mut self, txn: Txn) {
-        let progress = &self.transactions[&txn];
-        let done = |site: &Site| progress.shares.get(site).is_some_and(|share| share.finished.is_some());
-        let committed = progress.decided == Some(Decision::Commit)
-            || progress.shares.values().any(|share| share.finished == Some(Decision::Commit));
-        if committed && progress.first_site(self.sites, |site| !done(site)).is_some() {
+    fn note_unfinished(&mut self, txn: Txn, is_unfinished: bool) {
+        if is_unfinished {
             self.unfinished.insert(txn);
         } else {
             self.unfinished.remove(&txn);
         }
     }
 
-    fn once(&self, txn: Txn, request: RequestId) -> Result<(), String> {
+    /// `first` is the first transaction that has committed for the request.
+    fn once(&self, txn: Txn, first: Txn, request: RequestId) -> Result<(), String> {
         if self.told_aborted.contains(&request) {
             return Err(format!(
                 "{txn} commits for {request}, but the client was told that the request was aborted for good"
             ));
         }
-        match self.committed.get(&request) {
-            Some(other) if *other != txn => Err(format!("both {other} and {txn} commit for {request}")),
-            Some(_) | None => Ok(()),
-        }
+        ensure(first == txn, || format!("both {first} and {txn} commit for {request}"))
     }
 
     fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut Findings) {

@@ -1,12 +1,15 @@
 //! The state of a single transaction, and the steps that it allows next.
 
+use crate::atomic_commit::invariants::{Findings, place};
 use crate::atomic_commit::{Decision, Op, Site, Step, Txn, Value};
 use splitbrain_core::node::{RequestId, SortedMap};
+use std::sync::Arc;
+
 /// The state of a transaction at one site.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Share {
     /// The steps that the site has durably prepared, and the results of their reads.
-    pub prepared: Option<(Vec<Step>, Vec<Value>)>,
+    pub prepared: Option<(Arc<[Step]>, Vec<Value>)>,
     /// Whether the site durably knows that all others have prepared.
     pub precommitted: bool,
     /// Whether the site has crashed since it prepared. It then counts as failed, and must ask others before it decides.
@@ -28,12 +31,19 @@ pub(super) struct Progress {
     pub decided: Option<Decision>,
     /// Whether a site has voted against a commit, or a node has given up waiting.
     pub excused: bool,
+    /// Whether a commit has been found valid. That stays true, because no prepared part is ever replaced.
+    pub is_ready: bool,
 }
 
 impl Progress {
     /// Returns the sites that the transaction touches. The cluster has `sites` sites.
     pub fn sites(&self, sites: u32) -> Vec<Site> {
         self.begun.as_ref().map_or_else(Vec::new, |(_, op)| op.sites(sites).into_iter().collect())
+    }
+
+    /// Returns the request that the transaction serves, if it has begun.
+    pub fn request(&self) -> Option<RequestId> {
+        self.begun.as_ref().map(|(request, _)| *request)
     }
 
     /// Returns the lowest of those sites that `wanted` accepts.
@@ -63,14 +73,21 @@ impl Progress {
     }
 
     /// Checks that every site has prepared its part, so the transaction may commit.
-    pub fn may_commit(&self, txn: Txn, sites: u32) -> Result<(), String> {
+    fn may_commit(&mut self, txn: Txn, sites: u32) -> Result<(), String> {
         let Some((_, op)) = &self.begun else {
             return Err(format!("{txn} commits, but no coordinator has started it"));
         };
+        if self.is_ready {
+            return Ok(());
+        }
+
         let prepared = |site: &Site| self.shares.get(site).and_then(|share| share.prepared.as_ref());
         let part = |site: Site| op.steps.iter().filter(move |step| step.key().site(sites) == site);
         let is_ready = |site: &Site| prepared(site).is_some_and(|(steps, _)| steps.iter().eq(part(*site)));
-        let Some(site) = op.sites(sites).into_iter().find(|site| !is_ready(site)) else { return Ok(()) };
+        let Some(site) = self.first_site(sites, |site| !is_ready(site)) else {
+            self.is_ready = true;
+            return Ok(());
+        };
         Err(match prepared(&site) {
             None => format!("{txn} commits, but {site} has not prepared its part"),
             Some((steps, _)) => format!("{txn} commits, but {site} has prepared {steps:?} instead of its part"),
@@ -78,7 +95,7 @@ impl Progress {
     }
 
     /// Checks that there is a reason to abort. `crashes` is the number of crashes in the run so far.
-    pub fn may_abort(&self, txn: Txn, crashes: u64) -> Result<(), String> {
+    fn may_abort(&self, txn: Txn, crashes: u64) -> Result<(), String> {
         let failure = self.begun.is_some() && crashes > self.crashes_before;
         if self.excused || failure {
             Ok(())
@@ -89,7 +106,7 @@ impl Progress {
 
     /// Checks that every site that is up knows that all have prepared. Returns `None` in protocols without a third
     /// phase.
-    pub fn all_know(&self, txn: Txn, sites: u32) -> Option<Result<(), String>> {
+    fn all_know(&self, txn: Txn, sites: u32) -> Option<Result<(), String>> {
         self.shares.values().any(|share| share.precommitted).then(|| {
             let uncertain = |site: &Site| {
                 let share = self.shares.get(site);
@@ -104,14 +121,37 @@ impl Progress {
         })
     }
 
+    /// Checks whether this decision is allowed at all. This comes before the check for agreement, because a decision
+    /// without the necessary votes is wrong whatever the others decide.
+    pub fn allows(&mut self, txn: Txn, decision: Decision, sites: u32, crashes: u64, results: &mut Findings) {
+        match decision {
+            Decision::Abort => results.check(place::ABORT_NON_TRIVIALITY, self.may_abort(txn, crashes)),
+            Decision::Commit => {
+                results.check(place::COMMIT_VALIDITY, self.may_commit(txn, sites));
+                if let Some(all_know) = self.all_know(txn, sites) {
+                    results.check(place::NO_COMMIT_WHILE_UNCERTAIN, all_know);
+                }
+            }
+        }
+    }
+
+    fn is_committed(&self) -> bool {
+        self.decided == Some(Decision::Commit)
+            || self.shares.values().any(|share| share.finished == Some(Decision::Commit))
+    }
+
+    /// Returns whether the transaction has committed, and some site has not finished it.
+    pub fn is_unfinished(&self, sites: u32) -> bool {
+        let lags = |site: &Site| self.shares.get(site).is_none_or(|share| share.finished.is_none());
+        self.is_committed() && self.first_site(sites, lags).is_some()
+    }
+
     /// Checks that every site has executed the commit, so the coordinator may forget the transaction.
     pub fn may_forget(&self, txn: Txn, sites: u32) -> Result<(), String> {
-        let committed = self.decided == Some(Decision::Commit)
-            || self.shares.values().any(|share| share.finished == Some(Decision::Commit));
         let unfinished =
             |site: &Site| self.shares.get(site).is_none_or(|share| share.finished != Some(Decision::Commit));
         match self.first_site(sites, unfinished) {
-            Some(site) if committed => {
+            Some(site) if self.is_committed() => {
                 Err(format!("the coordinator forgets {txn}, but {site} has not executed the commit"))
             }
             Some(_) | None => Ok(()),
