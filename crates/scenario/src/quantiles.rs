@@ -8,6 +8,8 @@ use splitbrain_core::node::Nanos;
 use splitbrain_engine::network::latency::{
     CELLS, Delay, Draw, Exponential, Latency, LogNormal, Normal, Pareto, Quantiles,
 };
+use std::cell::RefCell;
+use std::collections::VecDeque;
 use std::sync::{Arc, LazyLock};
 
 /// The highest quantile in a table. Rarer values, about one in a million, are cut off.
@@ -18,7 +20,7 @@ pub fn resolve(delay: &Delay) -> Draw {
     let draw = match delay {
         Delay::Percentiles(given) => Percentiles::of(given).ok().map(|known| table(None, |_, z| known.quantile(z))),
         Delay::Histogram(text) => Histogram::parse(text).ok().map(|known| table(None, |p, _| known.quantile(p))),
-        _ => delay.formula().as_ref().map(of_formula),
+        _ => delay.formula().map(remembered),
     };
     draw.unwrap_or(Draw::Constant(Nanos::ZERO))
 }
@@ -29,6 +31,20 @@ pub fn nearest_formula(delay: &Delay) -> Latency {
         let draw = resolve(delay);
         let [median, p99] = [draw.median(), draw.draw(u64::MAX / 100 * 99)].map(|time| time.max(Nanos(1)));
         Latency::LogNormal(LogNormal { median, p99, max: Some(draw.max().max(p99)) })
+    })
+}
+
+/// A hunt prepares a scenario for each seed, and shrinking one for each attempt. Most have the same few tables.
+fn remembered(latency: Latency) -> Draw {
+    const REMEMBERED: usize = 32;
+    thread_local!(static LATEST: RefCell<VecDeque<(Latency, Draw)>> = const { RefCell::new(VecDeque::new()) });
+
+    LATEST.with_borrow_mut(|latest| {
+        let known = latest.iter().position(|(other, _)| *other == latency).and_then(|index| latest.remove(index));
+        let draw = known.map_or_else(|| of_formula(&latency), |(_, draw)| draw);
+        latest.truncate(REMEMBERED - 1);
+        latest.push_front((latency, draw.clone()));
+        draw
     })
 }
 

@@ -145,7 +145,6 @@ impl Prepared {
 
 fn parts(first: &AnyRun, second: &AnyRun) -> Vec<&'static str> {
     let traces = first.recording.as_ref().zip(second.recording.as_ref());
-    let counts = |run: &AnyRun| format!("{:?}", run.summary);
     let differ = [
         ("digest", first.summary.digest != second.summary.digest),
         ("verdict", first.verdict != second.verdict),
@@ -153,7 +152,7 @@ fn parts(first: &AnyRun, second: &AnyRun) -> Vec<&'static str> {
         ("trace", traces.is_some_and(|(first, second)| Divergence::of(&first.lines, &second.lines).is_some())),
     ];
     let mut parts: Vec<&str> = differ.iter().filter(|(_, differs)| *differs).map(|(name, _)| *name).collect();
-    if parts.is_empty() && counts(first) != counts(second) {
+    if parts.is_empty() && first.summary != second.summary {
         parts.push("counts");
     }
     parts

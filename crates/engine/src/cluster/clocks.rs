@@ -33,6 +33,10 @@ impl Clock {
         if self.rate == MILLION {
             return self.reads + passed;
         }
+        // Dividing 128 bits is slow, and only hours need them.
+        if let Some(product) = passed.0.checked_mul(self.rate) {
+            return self.reads + Nanos(product / MILLION);
+        }
         let passed = u128::from(passed.0) * u128::from(self.rate) / u128::from(MILLION);
         self.reads + Nanos(u64::try_from(passed).unwrap_or(u64::MAX))
     }
@@ -56,6 +60,9 @@ impl Clock {
         }
         if self.rate == 0 {
             return if length == Nanos::ZERO { now } else { NEVER };
+        }
+        if let Some(product) = length.0.checked_mul(MILLION) {
+            return now + Nanos(product.div_ceil(self.rate));
         }
         let takes = (u128::from(length.0) * u128::from(MILLION)).div_ceil(u128::from(self.rate));
         now + Nanos(u64::try_from(takes).unwrap_or(u64::MAX))

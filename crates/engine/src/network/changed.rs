@@ -7,6 +7,7 @@ use crate::network::sides::Sides;
 use crate::network::state::Network;
 use crate::observe::message_names::is_named;
 use crate::observe::trace::kind_of_value;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
 
 /// A new change of links. [`Changed`] explains the fields.
@@ -48,11 +49,22 @@ impl Changed {
 
 impl Network {
     /// Determines which changes affect the kind of the next message.
-    #[inline(never)]
+    #[inline(always)]
     pub fn select(&mut self, message: &dyn std::fmt::Debug) {
-        if self.changed.iter().any(|changed| !changed.kinds.is_empty()) {
-            self.select_kinds(&[&kind_of_value(&message)]);
+        if self.selects_kinds {
+            self.select_kind_of(message);
         }
+    }
+
+    #[inline(never)]
+    fn select_kind_of(&mut self, message: &dyn std::fmt::Debug) {
+        self.select_kinds(&[&kind_of_value(&message)]);
+    }
+
+    /// Must be called whenever a change begins or ends, or concerns other links.
+    pub(super) fn review_changes(&mut self) {
+        self.selects_kinds = self.changed.iter().any(|changed| !changed.kinds.is_empty());
+        self.known_links = Lookup::new();
     }
 
     /// Determines which changes affect the next packet, which has messages of these kinds.
@@ -74,6 +86,15 @@ impl Network {
             return self.links.fate(ends.0, ends.1, now, model, size);
         }
 
+        if let Some(model) = self.known_links.get(&(from, to)) {
+            return self.links.fate(ends.0, ends.1, now, model, size);
+        }
+        self.fate_with_all_changes(now, from, to, size)
+    }
+
+    #[inline(never)]
+    fn fate_with_all_changes(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
+        let ends = (from.index(), to.index());
         let active = self.changed_link(from, to, None);
         for place in 0..self.changed.len() {
             let changed = &self.changed[place];
@@ -86,7 +107,13 @@ impl Network {
                 self.changed[place].effective = true;
             }
         }
-        self.links.fate(ends.0, ends.1, now, &active, size)
+        let fate = self.links.fate(ends.0, ends.1, now, &active, size);
+
+        // Later messages on this link can tell nothing new about the changes.
+        if !self.selects_kinds && self.changed.iter().all(|changed| changed.effective || !changed.concerns(from, to)) {
+            self.known_links.insert((from, to), active);
+        }
+        fate
     }
 
     /// Returns the properties of a link with all its changes, except for those of one occurrence.
@@ -119,6 +146,7 @@ impl Network {
         for changed in self.changed.iter_mut().filter(|changed| changed.by == by) {
             changed.sides = Some(links.iter().map(|(from, to)| Sides::new(from, to)).collect());
         }
+        self.review_changes();
     }
 
     /// Reverts the changes that occurrence `by` has made.

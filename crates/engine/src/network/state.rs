@@ -6,6 +6,7 @@ use crate::network::model::{LinkModel, NetworkModel};
 use crate::network::sides::Sides;
 use crate::observe::trace::Sent;
 use crate::overrides::{Draws, End};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Purpose};
 
 /// Counters for all messages between nodes.
@@ -63,6 +64,10 @@ pub(crate) struct Network {
     /// Whether a link is cut, by sender and receiver. `None` if it has not been used since the last change.
     known_cuts: [[Option<bool>; REMEMBERED]; REMEMBERED],
     pub(super) changed: Vec<Changed>,
+    /// Whether a change concerns only some kinds of messages.
+    pub(super) selects_kinds: bool,
+    /// The properties of links with several changes, which are slow to combine.
+    pub(super) known_links: Lookup<(NodeId, NodeId), LinkModel>,
     /// Whether the latest change of a property applies instead of the harshest, as in earlier releases.
     pub latest_wins: bool,
     /// The draws about messages between nodes.
@@ -94,6 +99,8 @@ impl Network {
             cuts,
             known_cuts,
             changed,
+            selects_kinds: false,
+            known_links: Lookup::new(),
             latest_wins,
             draws,
             sizes_count,
@@ -120,6 +127,7 @@ impl Network {
     /// Updates `quiet` and forgets `known_cuts`. Must be called whenever links are cut, changed or healed.
     pub(super) fn look_whether_quiet(&mut self) {
         self.known_cuts = [[None; REMEMBERED]; REMEMBERED];
+        self.review_changes();
         let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
         self.are_links_plain = plain && self.cuts.is_empty() && self.changed.is_empty();
         self.quiet = self.are_links_plain && self.draws.are_plain() && !self.carries_packets;

@@ -224,7 +224,7 @@ pub struct ReadBackCount {
 }
 
 /// The results of a run. Its digest, times and counters end where the read-back begins; its checks do not.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
     /// The ending of the run.
     pub ending: Ending,

@@ -195,19 +195,22 @@ fn undisturbed_group(nodes: &[Condition], network: &Network) -> Option<Vec<bool>
         return None;
     }
     let all = || NodeId::all(nodes.len() as u32);
-    let cut = |from: NodeId, to: NodeId| network.would_cut(from, to);
-    let connected = |id: NodeId| -> Vec<bool> {
-        all().map(|other| well[other.index()] && !cut(id, other) && !cut(other, id)).collect()
-    };
-    let closed = |group: &Vec<bool>| {
-        let is_in = |id: &NodeId| group[id.index()];
-        let met = all().filter(is_in).all(|one| all().filter(is_in).all(|other| !cut(one, other)));
-        let mut outside = all().filter(|id| !is_in(id) && nodes[id.index()].up);
-        let is_apart = |out: NodeId, one| (nodes[out.index()].harmless_if_deaf || cut(out, one)) && cut(one, out);
-        met && outside.all(|out| all().filter(is_in).all(|one| is_apart(out, one)))
+    let bits = |is_in: &dyn Fn(NodeId) -> bool| all().fold(0, |bits, id| bits | u64::from(is_in(id)) << id.index());
+    let has = |group: u64, id: NodeId| group >> id.index() & 1 == 1;
+    let reaches: Vec<u64> = all().map(|from| bits(&|to| !network.would_cut(from, to))).collect();
+
+    let connected =
+        |id: NodeId| reaches[id.index()] & bits(&|other| well[other.index()] && has(reaches[other.index()], id));
+    let is_closed = |group: &u64| {
+        let reached = all().filter(|id| has(*group, *id)).fold(0, |reached, id| reached | reaches[id.index()]);
+        all().zip(nodes).zip(&reaches).all(|((id, node), reaches)| match has(*group, id) {
+            true => reaches & group == *group,
+            false => !node.up || !has(reached, id) && (node.harmless_if_deaf || reaches & group == 0),
+        })
     };
     let groups = all().filter(|id| well[id.index()]).map(connected);
-    groups.filter(closed).max_by_key(|group| group.iter().filter(|is_in| **is_in).count())
+    let largest = groups.filter(is_closed).max_by_key(|group| group.count_ones())?;
+    Some(all().map(|id| has(largest, id)).collect())
 }
 
 /// Returns nodes that are well and all connected to each other and to the leader. The other nodes may have any links.

@@ -204,9 +204,7 @@ impl TimedTransport {
             return self.send_in_stream(now, from, to, id, message);
         }
         let size = if self.network.sizes_count { message.size() } else { 0 };
-        if self.network.is_changed() {
-            self.network.select(message);
-        }
+        self.network.select(message);
         let (fate, sent) = self.network.send(now, from, to, size);
 
         let mut copies = 0;

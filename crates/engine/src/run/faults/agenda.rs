@@ -87,7 +87,9 @@ impl<'s> Agenda<'s> {
     /// Draws the occurrences that react to facts, given each fault and the emitter of its fact. Returns their indices.
     pub fn add_reactions(&mut self, mut tripped: Vec<(usize, NodeId)>, now: Nanos) -> Range<usize> {
         let first = self.plan.len();
-        self.draws.sort_reactions(&mut tripped);
+        if tripped.len() > 1 {
+            self.draws.sort_reactions(&mut tripped);
+        }
         for (fault, emitter) in tripped.into_iter().filter(|_| !self.is_closed) {
             if let Some(planned) = self.draws.reacting(fault, &self.declared[fault], now, emitter) {
                 self.counts[fault].scheduled += 1;

@@ -117,8 +117,10 @@ impl Injector {
 
         // A random target must avoid the nodes that the other faults cannot avoid.
         let draws = |by: usize| world.agenda.declared(by).targets().iter().any(|(target, _)| is_drawn(*target));
-        due.compact_sort_by_key(|planned| (draws(*planned), world.agenda[*planned].fault));
-        for planned in due {
+        let mut due: Vec<_> =
+            due.into_iter().map(|planned| ((draws(planned), world.agenda[planned].fault), planned)).collect();
+        due.compact_sort_by_key(|(order, _)| *order);
+        for (_, planned) in due {
             if let Some(nodes) = self.resolve_one(world, planned) {
                 self.targets.resolved.insert(planned, nodes);
             }

@@ -58,7 +58,9 @@ impl Timers {
     }
 
     pub fn crashed(&mut self, node: NodeId) {
-        self.nodes[node.index()] = Running::default();
+        let running = &mut self.nodes[node.index()];
+        (running.round, running.comparison, running.pull) = (0, 0, None);
+        running.requests.clear();
     }
 
     pub fn fact(&mut self, node: NodeId, fact: &StoreFact, config: &Value, results: &CheckResults) {
