@@ -178,16 +178,15 @@ impl Swarm {
         }
         let pace = self.plain.base_timeout();
         set("run.for", json!(pace * draws.pick("length", scale.lengths)))?;
-        if draws.are_ordinary() {
-            // A node that misses messages stays up to date only while the clients are idle.
-            if draws.of("idle").below(2) == 0 && scale.has_idle_clients {
-                set("workload.think", json!(Span::new(pace * 10, pace * 30)))?;
-            }
-        } else {
+        if !draws.are_ordinary() {
             self.workload(pace, draws, &mut set)?;
             if self.choices.any_network {
                 network(pace, draws, &mut set)?;
             }
+        }
+        // A node that misses messages stays up to date only while the clients are idle. Such runs are also cheap.
+        if (draws.are_ordinary() || episodes.is_some()) && draws.of("idle").below(2) == 0 && scale.has_idle_clients {
+            set("workload.think", json!(Span::new(pace * 10, pace * 30)))?;
         }
         let more_faults = changes.remove("faults");
         self.keep_checks(&mut changes);
