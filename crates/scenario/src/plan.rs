@@ -104,12 +104,6 @@ impl Plan {
     }
 }
 
-/// Returns whether the plan `episodes` is fair to a protocol that guarantees nothing under these plans.
-#[doc(hidden)]
-pub fn has_episodes(not_under: &[&str]) -> bool {
-    grammar::can_avoid(not_under)
-}
-
 /// Returns all plans.
 pub fn plans() -> Vec<Plan> {
     PLANS.clone()

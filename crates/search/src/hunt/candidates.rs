@@ -4,7 +4,7 @@ use serde_json::json;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{EPISODES, ScenarioError, has_episodes};
+use splitbrain_scenario::{EPISODES, ScenarioError, can_avoid};
 
 /// The names of the candidates that are no plans.
 const OWN: &str = "own faults";
@@ -52,7 +52,7 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
 
     let mut candidates: Vec<Candidate> = Vec::new();
     // Real servers have episodes of their own.
-    let episodes = (has_episodes(entry.not_under) && !entry.kind().has_places).then_some(EPISODES);
+    let episodes = (can_avoid(entry.not_under) && !entry.kind().has_places).then_some(EPISODES);
     for plan in entry.plans().iter().map(|plan| plan.name).chain(episodes) {
         // These are overrides, so that the command that repeats a run has them.
         let of_plan: [_; OVERRIDES_OF_PLAN] = [format!("faults={plants}"), format!("plan={plan}")];
