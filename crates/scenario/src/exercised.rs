@@ -139,21 +139,13 @@ impl Exercised {
     /// Decides about the features without signs: repeats their runs without them, until one differs.
     #[doc(hidden)]
     pub fn compare(&mut self, swarms: &[&Swarm]) {
-        for tracked in &mut self.features {
-            for Sample { plan, seed, quiet, digest } in std::mem::take(&mut tracked.samples) {
-                let (swarm, further) = (swarms[plan], Vec::from_iter(quiet.map(quiet_clients)));
-                // A variant that is invalid without the feature depends on it.
-                let has_acted = swarm.draw_without(seed, &further, tracked.feature.name).is_none_or(|without| {
-                    let with = swarm.draw_with(seed, &further);
-                    with.is_some_and(|with| is_on_anyway(&tracked.feature, &*with, &*without))
-                        || without.run(seed, false).summary.digest != digest
-                });
-                if has_acted {
-                    tracked.has_acted = true;
-                    break;
-                }
-            }
-        }
+        self.comparisons(swarms).into_iter().for_each(|compare| compare());
+    }
+
+    /// Returns the parts of [`Exercised::compare`], which can run at the same time.
+    #[doc(hidden)]
+    pub fn comparisons(&mut self, swarms: &[&Swarm]) -> Vec<impl FnOnce() + Send> {
+        self.features.iter_mut().map(|tracked| || tracked.compare(swarms)).collect()
     }
 
     /// Returns whether a check had something to check in some run.
@@ -174,6 +166,21 @@ impl Exercised {
             runs: tracked.runs,
             missing: tracked.missing.clone(),
         })
+    }
+}
+
+impl Tracked {
+    fn compare(&mut self, swarms: &[&Swarm]) {
+        let has_acted = |Sample { plan, seed, quiet, digest }| {
+            let (swarm, further): (&Swarm, _) = (swarms[plan], Vec::from_iter(quiet.map(quiet_clients)));
+            // A variant that is invalid without the feature depends on it.
+            swarm.draw_without(seed, &further, self.feature.name).is_none_or(|without| {
+                let with = swarm.draw_with(seed, &further);
+                with.is_some_and(|with| is_on_anyway(&self.feature, &*with, &*without))
+                    || without.run(seed, false).summary.digest != digest
+            })
+        };
+        self.has_acted |= std::mem::take(&mut self.samples).into_iter().any(has_acted);
     }
 }
 

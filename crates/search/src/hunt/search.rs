@@ -6,6 +6,7 @@ use super::rounds::{Rounds, Stop};
 use super::servers::Servers;
 use super::strategy::Strategy;
 use super::{Candidate, Hunt};
+use rayon::prelude::*;
 use splitbrain_results::{Journal, Shard};
 use splitbrain_scenario::SeedRange;
 use std::sync::atomic::Ordering::Relaxed;
@@ -57,7 +58,8 @@ impl Search<'_> {
     fn conclude(&self, mut hunt: Hunt<'static>, strategy: &dyn Strategy, is_whole: bool) -> Hunt<'static> {
         strategy.conclude(&mut hunt);
         if is_whole && hunt.found.is_empty() && !self.stop.interrupted.load(Relaxed) {
-            hunt.exercised.compare(&swarms(self.candidates));
+            let swarms = swarms(self.candidates);
+            hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
         }
         hunt.is_interrupted = self.stop.interrupted.load(Relaxed);
         hunt
