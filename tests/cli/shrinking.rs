@@ -195,3 +195,22 @@ fn a_lenient_schedule_keeps_its_times() {
         ran.err
     );
 }
+
+#[test]
+fn a_hunt_shrinks_a_shorter_run_in_place_of_a_long_one() {
+    let hunt = "hunt raft --bug commit-past-new-entries --only-plan returning-leaders --seeds 1000038..1000099 --json";
+    let shrunk = |jobs| splitbrain(&Vec::from_iter(hunt.split(' ').chain(["--jobs", jobs]))).json()["shrunk"].take();
+    let (one, three) = (shrunk("1"), shrunk("3"));
+
+    assert!(one["steps_before"].as_u64() > Some(6_000) && one["steps"].as_u64() < Some(25), "{one}");
+    assert_eq!(one["file"]["schedule"], three["file"]["schedule"]);
+    assert_eq!(splitbrain(&["run", &file("shorter-run", one["file"].to_string())]).code, 0);
+}
+
+#[test]
+fn a_stall_loses_the_slow_pace_of_its_clients() {
+    let slow = ["--set", r#"workload.think=["0s","30s"]"#, "--set", "workload.deadline=100s"];
+    let shrunk = splitbrain(&[&["shrink", "two-phase-commit", "--bug", "never-forgets", "--json"], &slow[..]].concat());
+    let workload = &shrunk.json()["file"]["workload"];
+    assert!(workload.is_object() && workload.get("think").or(workload.get("deadline")).is_none(), "{workload}");
+}

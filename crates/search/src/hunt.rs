@@ -25,18 +25,18 @@ mod cause;
 pub(crate) mod futures;
 mod job;
 mod overlap;
-mod plainer;
 mod plans;
 mod rounds;
 mod search;
 mod servers;
+mod similar;
 mod strategy;
 
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
-pub use plainer::plainer_failure;
 pub use rounds::Stop;
 pub use search::Search;
+pub use similar::{Similar, plainer_failure, shorter_failure};
 
 /// How a hunt goes on, and when it ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

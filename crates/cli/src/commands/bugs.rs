@@ -7,7 +7,7 @@ use crate::shared::open::candidates;
 use crate::shared::output::{Failure, print, print_data, print_json};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::shrink_seed;
+use crate::shared::smallest::Failing;
 use crate::shared::workers::workers;
 use serde_json::json;
 use splitbrain_core::node::{Feature, PlantedBug};
@@ -140,7 +140,7 @@ fn measure(catalog: &Catalog, entry: &Entry, bug: &PlantedBug, args: &BugsArgs) 
                 row.found_by.push(found.reason.check.clone());
             }
             if shrinks && row.steps.is_none() {
-                let shrunk = shrink_seed(entry, found.drawn.scenario(), found.seed, true, true);
+                let shrunk = Failing::of(entry, found.drawn.scenario(), found.seed).map(|it| it.shrink(true, true));
                 row.steps = shrunk.map(|shrunk| shrunk.steps());
             }
         }

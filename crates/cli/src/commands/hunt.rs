@@ -11,7 +11,7 @@ use crate::shared::open::{Opened, candidates};
 use crate::shared::output::{Failure, print, print_json, print_report, say, warn_once};
 use crate::shared::progress::deadline;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{Shrunk, as_json, show, shrink_seed, write};
+use crate::shared::smallest::{Failing, Shrunk, as_json, show, write};
 use crate::shared::workers::{Workers, workers};
 use budget::{Budget, watch};
 use serde_json::json;
@@ -23,7 +23,9 @@ use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind, plans};
-use splitbrain_search::hunt::{Candidate, ForServers, Found, Hunt, Search, Stop, plainer_failure};
+use splitbrain_search::hunt::{
+    Candidate, ForServers, Found, Hunt, Search, Similar, Stop, plainer_failure, shorter_failure,
+};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -163,12 +165,18 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
     hunted.found.iter().map(seen).collect()
 }
 
-/// Shrinks a failure. If the result needs an optional feature, prefers another run that does not.
+/// Shrinks a failure, or a shorter run that has it. If the result needs an optional feature, prefers another run that
+/// does not.
 fn smallest(entry: &Entry, candidates: &[Candidate], found: &Found, quiet: bool) -> Option<Shrunk> {
-    let shrunk = shrink_seed(entry, found.drawn.scenario(), found.seed, true, quiet)?;
-    let other = plainer_failure(candidates, found, shrunk.file(), shrunk.steps());
-    let other = other.and_then(|(drawn, seed)| shrink_seed(entry, drawn.scenario(), seed, true, quiet));
-    Some(shrunk.unless_plainer(other))
+    let failing = |Similar { drawn, seed }| Failing::of(entry, drawn.scenario(), seed);
+    let first = Failing::of(entry, found.drawn.scenario(), found.seed)?;
+    let shrunk = match shorter_failure(candidates, found, first.steps()).and_then(failing) {
+        Some(shorter) => first.shrink_other(shorter, quiet),
+        None => first.shrink(true, quiet),
+    };
+
+    let plainer = plainer_failure(candidates, found, shrunk.file(), shrunk.steps()).and_then(failing);
+    Some(shrunk.unless_plainer(plainer.map(|plainer| plainer.shrink(true, quiet))))
 }
 
 /// Prints the report, and shrinks the first new one.

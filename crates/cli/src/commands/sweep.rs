@@ -10,7 +10,7 @@ use crate::shared::open::{Opened, open};
 use crate::shared::output::{Failure, print, print_data, print_report, reader_has_gone};
 use crate::shared::progress::{Progress, deadline};
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{show, shrink_seed};
+use crate::shared::smallest::{Failing, show};
 use crate::shared::vary::combinations;
 use crate::shared::workers::{threads, workers};
 use crate::shared::write::{NewFile, write_files};
@@ -292,7 +292,7 @@ fn after(
         let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
         let scenario = drawn.as_ref().map_or(&opened.scenario, |drawn| drawn.scenario());
         // A seed can also fail because nothing happened, which leaves nothing to shrink.
-        if let Some(shrunk) = pool.install(|| shrink_seed(opened.entry, scenario, seed, true, quiet)) {
+        if let Some(shrunk) = pool.install(|| Some(Failing::of(opened.entry, scenario, seed)?.shrink(true, quiet))) {
             print(&joined([String::new(), format!("shrunk from seed {seed}"), String::new()]))?;
             show(scenario, &shrunk, None)?;
         }

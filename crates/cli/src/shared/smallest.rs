@@ -16,7 +16,7 @@ use splitbrain_report::run::{command, program, quoted_path, required};
 use splitbrain_report::told::Teller;
 use splitbrain_report::why::Explanation;
 use splitbrain_report::{scenario::text, shrunk, story, table::count, table::number};
-use splitbrain_scenario::{Expect, RunOptions, Scenario, ScenarioFile};
+use splitbrain_scenario::{Expect, RunOptions, Runnable, Scenario, ScenarioFile};
 use splitbrain_search::shrink::{
     Failure as Found, Load, Part, Phase, Schedule, first_failure, freeze_faults, parts, shrink_settings, shrink_timed,
     smallest_schedule,
@@ -107,36 +107,57 @@ impl Shrunk {
     }
 }
 
-/// Shrinks the run from `seed`. Returns `None` if it does not fail.
-pub(crate) fn shrink_seed(
-    entry: &Entry,
-    scenario: &Scenario,
-    seed: u64,
-    by_steps: bool,
-    quiet: bool,
-) -> Option<Shrunk> {
-    let original = as_if_read(scenario, &scenario.file)?;
-    let load = |file: &ScenarioFile| entry.load(original.with_file(file.clone()).ok()?).ok();
-    let mut failed = first_failure(&load, &scenario.file, seed)?;
-    let mut start = failed.clone();
+/// A run that fails.
+pub(crate) struct Failing<'e> {
+    entry: &'e Entry,
+    scenario: Scenario,
+    failed: Found,
+}
 
-    // The size of a schedule is that of its lines, before and after.
-    let ready = scenario.file.schedule.as_ref().and_then(|_| load(&scenario.file));
-    failed.steps = ready.and_then(|ready| Some(ready.steps(0).ok()?.count() as u64)).unwrap_or(failed.steps);
-
-    start.file.expect = expecting(&scenario.file.expect, &failed).into();
-    let mut progress = Progress::new(quiet);
-    let mut smallest = shrink(&load, start, by_steps, &mut progress);
-    smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
-    smallest.notes.extend(required(entry, &failed.reason.check));
-    if entry.kind().varies_config {
-        drop_needless_settings(&load, &mut smallest.file);
-        let settings = shrunk::settings(&smallest.file);
-        smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
+impl<'e> Failing<'e> {
+    /// Returns `None` if the run from `seed` does not fail.
+    pub fn of(entry: &'e Entry, scenario: &Scenario, seed: u64) -> Option<Self> {
+        let read = as_if_read(scenario, &scenario.file)?;
+        let failed = first_failure(&|file| loaded(entry, &read, file), &scenario.file, seed)?;
+        Some(Failing { entry, scenario: read, failed })
     }
-    smallest.story = told(&load, &smallest, entry);
-    progress.clear();
-    Some(Shrunk { failed, smallest })
+
+    pub fn steps(&self) -> u64 {
+        self.failed.steps
+    }
+
+    /// Shrinks another run with the same failure in its place.
+    pub fn shrink_other(self, other: Failing, quiet: bool) -> Shrunk {
+        Shrunk { failed: self.failed, ..other.shrink(true, quiet) }
+    }
+
+    pub fn shrink(self, by_steps: bool, quiet: bool) -> Shrunk {
+        let Failing { entry, scenario, mut failed } = self;
+        let load = |file: &ScenarioFile| loaded(entry, &scenario, file);
+        let mut start = failed.clone();
+
+        // The size of a schedule is that of its lines, before and after.
+        let ready = failed.file.schedule.as_ref().and_then(|_| load(&failed.file));
+        failed.steps = ready.and_then(|ready| Some(ready.steps(0).ok()?.count() as u64)).unwrap_or(failed.steps);
+
+        start.file.expect = expecting(&failed.file.expect, &failed).into();
+        let mut progress = Progress::new(quiet);
+        let mut smallest = shrink(&load, start, by_steps, &mut progress);
+        smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
+        smallest.notes.extend(required(entry, &failed.reason.check));
+        if entry.kind().varies_config {
+            drop_needless_settings(&load, &mut smallest.file);
+            let settings = shrunk::settings(&smallest.file);
+            smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
+        }
+        smallest.story = told(&load, &smallest, entry);
+        progress.clear();
+        Shrunk { failed, smallest }
+    }
+}
+
+fn loaded(entry: &Entry, original: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
+    entry.load(original.with_file(file.clone()).ok()?).ok()
 }
 
 /// Removes the keys of `config` without which the run is exactly the same. That must also hold for correct nodes,

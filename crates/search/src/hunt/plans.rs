@@ -86,7 +86,7 @@ impl<'a> Plans<'a> {
 }
 
 /// Returns the pause of quiet clients, unless the user has chosen their pace or expects a number of operations.
-fn quiet_pause(swarm: &Swarm) -> Option<Nanos> {
+pub(super) fn quiet_pause(swarm: &Swarm) -> Option<Nanos> {
     let Scenario { file, overrides, .. } = swarm.declared();
     let overridden = overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
     let mut chosen = overridden.chain(file.swarm.keys().map(String::as_str)).map(full_path);

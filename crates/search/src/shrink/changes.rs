@@ -2,14 +2,15 @@
 
 use crate::shrink::settings::Failure;
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::config::NetworkConfig;
+use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::{Crash, Kind, RestartDisk};
 use splitbrain_scenario::ScenarioFile;
 
 /// Returns simpler variants of the scenario, the simplest first.
 pub(super) type Change = fn(&Failure) -> Vec<ScenarioFile>;
 
-pub(super) const CHANGES: [Change; 12] = [
+pub(super) const CHANGES: [Change; 13] = [
+    usual_pace,
     shorter,
     fewer_operations,
     fewer_faults,
@@ -69,6 +70,18 @@ fn fewer_operations(failure: &Failure) -> Vec<ScenarioFile> {
     // Each operation takes a step, so a higher limit changes nothing.
     let fewer = [0, 1, 2, 3, 5, 10, 20, now.min(failure.steps) / 2].into_iter().filter(|fewer| *fewer < now);
     variants(failure, fewer, |file, operations| file.workload.operations = operations)
+}
+
+/// Gives the clients their default pauses and timeouts. A stall takes many of the longest of them to show.
+fn usual_pace(failure: &Failure) -> Vec<ScenarioFile> {
+    let WorkloadConfig { timeout, backoff, deadline, think, quiet, .. } = WorkloadConfig::default();
+    variants(failure, [true, false], |file, with_timeouts| {
+        let workload = &mut file.workload;
+        (workload.think, workload.quiet) = (think, quiet);
+        if with_timeouts {
+            (workload.timeout, workload.backoff, workload.deadline) = (timeout, backoff, deadline);
+        }
+    })
 }
 
 fn fewer_clients(failure: &Failure) -> Vec<ScenarioFile> {

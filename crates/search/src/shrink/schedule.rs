@@ -7,6 +7,7 @@ use crate::shrink::{Reason, first_failure};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::schedule::of_recording;
 use splitbrain_scenario::ScenarioFile;
+use std::iter::successors;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The number of steps that may be played to compare one run with others.
@@ -94,6 +95,7 @@ pub fn smallest_schedule(
 
     let mut best = failure.clone();
     if failure.file.schedule.is_none() {
+        let failure = &cut_off(load, failure, needs_bugs);
         let first = search.shrink(failure, BRIEF_STEPS / 2 + failure.steps, Effort::Most)?;
         best = search.with_fresh_starts(failure, first).failure;
     }
@@ -101,6 +103,17 @@ pub fn smallest_schedule(
     search.is_brief = false;
     let last = search.shrink(&best, kind.shrinking_steps, Effort::All);
     last.or_else(|| best.file.schedule.is_some().then_some(Schedule { failure: best, all_needed: false }))
+}
+
+/// Ends a long run early, if it still fails then. A history is checked only at the end, long after its mistake.
+fn cut_off(load: &Load, failure: &Failure, needs_bugs: bool) -> Failure {
+    let limits = successors(Some(LONG), |events| Some(events * 3)).take_while(|events| 2 * events < failure.steps);
+    let mut shorter = limits.filter_map(|events| {
+        let mut file = failure.file.clone();
+        file.run.events = events.min(file.run.events);
+        fails(load, &file, failure, needs_bugs)
+    });
+    shorter.next().unwrap_or_else(|| failure.clone())
 }
 
 /// Returns how much a reader has to understand, in steps.
@@ -143,7 +156,7 @@ impl Search<'_> {
             let report = &mut |found: &Failure| (self.progress)(Phase::Seeds(found.steps as usize));
             let starts = fresh_starts(self.load, (failure, needed), patience, self.interrupted, report);
             for start in starts {
-                let other = self.shrink(&start, BRIEF_STEPS, Effort::Most);
+                let other = self.shrink(&cut_off(self.load, &start, self.needs_bugs), BRIEF_STEPS, Effort::Most);
                 let other = other.filter(|other| !(self.needs_bugs && fails_without_bugs(self.load, &other.failure)));
                 best = other.filter(|other| size(&other.failure) < size(&best.failure)).unwrap_or(best);
                 if best.failure.steps <= SHORT {
