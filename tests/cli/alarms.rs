@@ -68,6 +68,12 @@ fn a_deaf_candidate_that_wins_every_vote_suspends_the_limits() {
 }
 
 #[test]
+fn a_leader_gets_time_to_decide_the_slots_that_earlier_terms_have_left_open() {
+    let report = passes("run", "open-slots", &["--json"]).json();
+    assert!(report["clients"]["latency_ns"]["max"].as_u64() > Some(2_000_000_000), "{}", report["clients"]);
+}
+
+#[test]
 fn a_server_of_a_chain_may_delete_what_the_head_has_and_its_predecessor_lacks() {
     let trace = trace("predecessor-lacks-entry", &[]);
     let phrases = [

@@ -107,13 +107,13 @@ impl Oracle<ReplicatedLog> for LogOracle {
     }
 
     /// Counts the committed entries that each member does not know to be committed. A leader may first have to search
-    /// through the uncommitted entries at the end of a member's log.
+    /// through the uncommitted entries at the end of a member's log, or decide the open slots one by one.
     fn backlog(&self, survivors: &[bool]) -> Backlog {
         let members = self.applied.configuration().map(|configuration| configuration.members());
         let counts = |node: &NodeId| survivors[node.index()] && members.is_none_or(|members| members.has(*node));
         let lag = |node: NodeId| Backlog {
             missing: self.committed.last().0.saturating_sub(self.committed.reached(node).0.0),
-            unseen: self.committed.departs(node, &self.logs),
+            unseen: self.committed.departs(node, &self.logs) + self.slots.after(node, self.committed.last()),
         };
         NodeId::all(survivors.len() as u32).filter(counts).map(lag).fold(Backlog::default(), |sum, one| Backlog {
             missing: sum.missing + one.missing,

@@ -59,6 +59,11 @@ impl Slots {
         at(&self.nodes[node.index()], index)
     }
 
+    /// Counts the slots after `index`, up to the last one in which the node holds an entry.
+    pub fn after(&self, node: NodeId, index: Index) -> u64 {
+        (self.nodes[node.index()].len() as u64).saturating_sub(index.0)
+    }
+
     /// Returns the chosen entry of the slot.
     pub fn chosen(&self, index: Index) -> Option<Entry> {
         at(&self.chosen, index)
