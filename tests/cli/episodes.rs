@@ -101,3 +101,22 @@ fn most_seeds_of_a_hunt_are_quiet_unless_the_user_needs_busy_clients() {
     assert_eq!(quiet("own-pace", &["--set", "think=10ms"]), 0);
     assert_eq!(quiet("counted-operations", &["--set", "expect.done-at-least=10"]), 0);
 }
+
+#[test]
+fn the_letter_case_of_a_plan_changes_no_hunt() {
+    let plans = |options: &str| {
+        let hunt = ["hunt", "raft", "--seeds", "0..8", "--json"].into_iter().chain(options.split(' '));
+        splitbrain(&Vec::from_iter(hunt)).json()["plans"].take()
+    };
+    for options in ["--only-plan episodes", "--only-plan drift", "--skip-plan churn"] {
+        let (option, plan) = options.split_once(' ').unwrap();
+        assert_eq!(plans(&format!("{option} {}", plan.to_uppercase())), plans(options), "{options}");
+    }
+}
+
+#[test]
+fn a_hunt_without_the_plan_calm_begins_with_a_plan_that_has_faults() {
+    let hunt = "hunt paxos --seeds 0..1 --skip-plan calm --bug quorum-rounded-down --no-shrink --json";
+    let failure = splitbrain(&Vec::from_iter(hunt.split(' '))).json()["failures"][0].take();
+    assert!(failure["repeat"].as_str().unwrap().contains("--only-plan default"), "{failure}");
+}

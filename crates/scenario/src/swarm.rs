@@ -76,8 +76,10 @@ impl Swarm {
             .not_under(self.not_under))
     }
 
-    fn sharing(scenario: Scenario, choices: Arc<Choices>, prepare: Arc<Prepare>) -> Result<Self, ScenarioError> {
+    fn sharing(mut scenario: Scenario, choices: Arc<Choices>, prepare: Arc<Prepare>) -> Result<Self, ScenarioError> {
         let plain = prepare(scenario.clone())?;
+        // Features name their plans, and the user may have written this one with capitals.
+        scenario.file.plan.iter_mut().for_each(|plan| plan.make_ascii_lowercase());
         for (path, values) in &scenario.file.swarm {
             // A single value may need others. But if none fits, the path or the values are wrong.
             let fits = |value: &Value| prepare(with(&scenario, path, value)?).map_err(why);

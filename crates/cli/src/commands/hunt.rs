@@ -108,7 +108,8 @@ fn record(hunt: &Hunt, folder: Option<&Path>, recorded: &mut Recorded) {
 fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry) -> Result<(), Failure> {
     let bad = |why: String| Err(Failure::Bad(format!("--skip-plan: {why}")));
     let names: Vec<&str> = plans().iter().map(|plan| plan.name).collect();
-    for name in skipped {
+    let skipped = Vec::from_iter(skipped.iter().map(|name| name.to_ascii_lowercase()));
+    for name in &skipped {
         if !names.contains(&name.as_str()) {
             return bad(unknown("plan", name, &names));
         }

@@ -7,7 +7,7 @@ use splitbrain_scenario::swarm::Swarm;
 use splitbrain_scenario::{EPISODES, ScenarioError, can_avoid};
 
 /// The names of the candidates that are no plans.
-const OWN: &str = "own faults";
+pub(super) const OWN: &str = "own faults";
 const OVERRIDES_OF_PLAN: usize = 2;
 const SHORT: &str = "short runs";
 
@@ -31,7 +31,7 @@ pub(super) fn swarms(candidates: &[Candidate]) -> Vec<&Swarm> {
 pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioError> {
     let mut overrides = own.declared().overrides.clone();
     if let Some(chosen) = overrides.iter().rev().find_map(|change| change.strip_prefix("plan=")) {
-        return Ok(vec![Candidate { plan: chosen.to_owned(), swarm: own }]);
+        return Ok(vec![Candidate { plan: chosen.to_ascii_lowercase(), swarm: own }]);
     }
 
     // Plans replace the faults of the file, so a change to one of those has nothing to act on.
@@ -88,7 +88,7 @@ pub(super) fn overrides_of_user(candidates: &[Candidate]) -> Option<&[String]> {
     if plan == OWN {
         return Some(overrides);
     }
-    let place = overrides.iter().position(|change| change.strip_prefix("plan=") == Some(plan))?;
+    let place = overrides.iter().position(|change| change.eq_ignore_ascii_case(&format!("plan={plan}")))?;
     if candidates.len() == 1 {
         Some(overrides)
     } else {

@@ -1,6 +1,6 @@
 //! One run of a hunt, and what the hunt keeps of it. Files of results store both as JSON, so their keys are fixed.
 
-use super::candidates::overrides_of_user;
+use super::candidates::{CALM, OWN, overrides_of_user};
 use super::servers::{Coverage, Mutation};
 use super::{Candidate, FailureKind};
 use crate::shrink::Reason;
@@ -74,7 +74,9 @@ impl Job {
 
     /// Returns the run that `run` makes of a scenario.
     pub fn as_written(candidates: &[Candidate], first_seed: u64) -> Job {
-        if overrides_of_user(candidates).is_none() {
+        // Without faults of its own, the scenario as written is a run of the plan `calm`, which the user can skip.
+        let is_skipped = matches!(candidates, [first, _, ..] if ![OWN, CALM].contains(&first.plan.as_str()));
+        if is_skipped || overrides_of_user(candidates).is_none() {
             return Job::new(0, first_seed);
         }
         let seed = candidates[0].swarm.declared().file.seed.map_or(first_seed, |seed| seed.0);
