@@ -15,11 +15,12 @@ impl HashTable {
         let mut waits = vec![format!("uses {}", self.view.ring)];
         let heard = |tally: &Tally| named(NodeId::all(nodes).filter(|node| tally.has(*node)));
         if let Some((partition, from)) = self.pulled.first_key_value() {
-            waits.push(format!(
-                "fetches {partition} and {} other partitions, has it from {}",
-                self.pulled.len() - 1,
-                heard(from)
-            ));
+            let others = match self.pulled.len() - 1 {
+                0 => String::new(),
+                1 => " and 1 other partition".to_owned(),
+                count => format!(" and {count} other partitions"),
+            };
+            waits.push(format!("fetches {partition}{others}, has it from {}", heard(from)));
         }
         if let Some((request, pending)) = self.pending.first_key_value() {
             let what = match pending.phase {
