@@ -8,9 +8,8 @@ use splitbrain_core::node::Nanos;
 use splitbrain_engine::network::latency::{
     CELLS, Delay, Draw, Exponential, Latency, LogNormal, Normal, Pareto, Quantiles,
 };
-use std::cell::RefCell;
 use std::collections::VecDeque;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 /// The highest quantile in a table. Rarer values, about one in a million, are cut off.
 const LAST: f64 = 1.0 - 1.0 / (CELLS * CELLS) as f64;
@@ -37,15 +36,20 @@ pub fn nearest_formula(delay: &Delay) -> Latency {
 /// A hunt prepares a scenario for each seed, and shrinking one for each attempt. Most have the same few tables.
 fn remembered(latency: Latency) -> Draw {
     const REMEMBERED: usize = 32;
-    thread_local!(static LATEST: RefCell<VecDeque<(Latency, Draw)>> = const { RefCell::new(VecDeque::new()) });
+    static LATEST: Mutex<VecDeque<(Latency, Draw)>> = Mutex::new(VecDeque::new());
+    let latest = || LATEST.lock().unwrap_or_else(PoisonError::into_inner);
 
-    LATEST.with_borrow_mut(|latest| {
-        let known = latest.iter().position(|(other, _)| *other == latency).and_then(|index| latest.remove(index));
-        let draw = known.map_or_else(|| of_formula(&latency), |(_, draw)| draw);
+    if let Some((_, draw)) = latest().iter().find(|(other, _)| *other == latency) {
+        return draw.clone();
+    }
+
+    let draw = of_formula(&latency);
+    if let Draw::Table(_) = draw {
+        let mut latest = latest();
         latest.truncate(REMEMBERED - 1);
         latest.push_front((latency, draw.clone()));
-        draw
-    })
+    }
+    draw
 }
 
 fn of_formula(latency: &Latency) -> Draw {
