@@ -74,6 +74,12 @@ fn a_leader_gets_time_to_decide_the_slots_that_earlier_terms_have_left_open() {
 }
 
 #[test]
+fn multi_paxos_promises_no_progress_while_its_members_can_fall_ever_further_behind() {
+    let report = passes("run", "lagging-successor", &["--json"]).json();
+    assert!(report["clients"]["longest_gap_ns"].as_u64() > Some(2_000_000_000), "{}", report["clients"]);
+}
+
+#[test]
 fn a_server_of_a_chain_may_delete_what_the_head_has_and_its_predecessor_lacks() {
     let trace = trace("predecessor-lacks-entry", &[]);
     let phrases = [

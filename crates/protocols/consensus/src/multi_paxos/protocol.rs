@@ -101,6 +101,12 @@ impl Protocol for MultiPaxos {
 
     /// After a membership change, clients may have to wait for a new leader.
     fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        // A follower catches up by one batch per round trip, so more clients leave it ever further behind. Any member
+        // can become the leader, and must then decide all that it has missed.
+        if config.membership.is_some() && delays.clients > config.batch {
+            return None;
+        }
+
         let elections = if config.membership.is_some() { 20 } else { 0 };
         // Lost proposals are repeated with the heartbeats, one batch at a time.
         // A client has up to two open proposals, because it may have repeated its request.
