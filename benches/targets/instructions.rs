@@ -1,6 +1,8 @@
 //! Counts instructions, which do not depend on the load of the machine, and compares them with the recorded counts.
 
 use crate::programs::{count_instructions, current};
+use serde_json::Value;
+use std::path::Path;
 use std::process::{Command, ExitCode};
 
 const RECORDED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/instructions.txt");
@@ -23,6 +25,23 @@ pub fn per_delivery(threshold: u64) -> f64 {
     per_unit(&format!("only-ping {threshold}"), if threshold == 1 { [20, 120] } else { [1, 3] })
 }
 
+pub const STEPPED: [&str; 3] = ["raft", "two-phase-commit", "hash-table"];
+
+/// Returns the instructions of one step under the plan `default`, with its share of the set-up and of the final checks.
+/// The workload is stated, so that all releases make nearly the same runs.
+pub fn per_step(program: &Path, protocol: &str) -> f64 {
+    const SETTINGS: &str = "--set plan=default --set run.for=10s --set workload.clients=4 --set workload.mix={} \
+                            --set workload.operations=1000000 --set workload.think=[\"0s\",\"50ms\"]";
+    // In fewer seeds, the rarest fault has no effect, and the sweep is vacuous.
+    let [few, many] = [14, 28].map(|seeds| {
+        let args = format!("sweep {protocol} {SETTINGS} --quiet --json --jobs 1 --seeds 0..{seeds}");
+        let (instructions, report) = count_instructions(program, &args);
+        let report: Value = serde_json::from_str(&report).expect("it is JSON");
+        (instructions, report["sweep"]["steps"].as_f64().expect("a sweep has steps"))
+    });
+    (many.0 - few.0) / (many.1 - few.1)
+}
+
 /// Returns the instructions of one seed of a hunt. Each plan gets one seed in the first round.
 fn per_seed() -> f64 {
     const SEEDS: u32 = 36;
@@ -38,6 +57,8 @@ fn compiler() -> String {
 /// Fails if a count has risen by more than 5 %, or cannot be compared. With `record`, writes the counts first.
 pub fn check(record: bool) -> ExitCode {
     let counts = [("ping-5", per_delivery(1)), ("ping-270", per_delivery(200)), ("raft-hunt", per_seed())];
+    let steps = STEPPED.map(|protocol| (format!("{protocol}-step"), per_step(current(), protocol)));
+    let counts = Vec::from_iter(counts.map(|(name, count)| (name.to_owned(), count)).into_iter().chain(steps));
     if record {
         let lines: String = counts.iter().map(|(name, count)| format!("{name} {count:.0}\n")).collect();
         std::fs::write(RECORDED, format!("{}\n{lines}", compiler())).expect("the counts can be written");
@@ -46,7 +67,7 @@ pub fn check(record: bool) -> ExitCode {
     let text = std::fs::read_to_string(RECORDED).expect("counts have been recorded");
     let mut has_risen = false;
     for (name, count) in counts {
-        let recorded = text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse::<f64>().ok());
+        let recorded = text.lines().find_map(|line| line.strip_prefix(&name)?.trim().parse::<f64>().ok());
         let recorded = recorded.unwrap_or_else(|| panic!("{RECORDED} has no count for {name}"));
         println!("{name}: {count:.0} instructions, recorded {recorded:.0}, {:+.1} %", (count / recorded - 1.0) * 100.0);
         has_risen |= count > recorded * TOLERANCE;

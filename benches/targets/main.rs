@@ -2,7 +2,7 @@
 //!
 //! `cargo bench --bench targets` prints all rows, and `-- hunts raft` only those of these groups. `-- instructions`
 //! compares the numbers of instructions with the recorded ones, and `-- record` records them.
-//! `SPLITBRAIN_BENCH_OTHER` names a second build of the program, which `hunts` and `check` then compare with this one.
+//! `SPLITBRAIN_BENCH_OTHER` names a second build of the program, which `hunts`, `steps` and `check` then compare with.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark reads the clock and waits")]
 
@@ -21,6 +21,7 @@ mod ping;
 #[path = "../engine/pings.rs"]
 mod pings;
 mod programs;
+mod workers;
 
 use histories::Workload;
 use programs::{Usage, current, measure, other, temporary};
@@ -28,8 +29,11 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::ExitCode;
 
-const GROUPS: [(&str, fn()); 8] = [
+const GROUPS: [(&str, fn()); 11] = [
     ("hunts", hunts),
+    ("workers", workers::workers),
+    ("memory", workers::memory),
+    ("steps", steps),
     ("bugs", bugs),
     ("ping", ping),
     ("raft", raft),
@@ -136,6 +140,16 @@ fn hunts() {
     row(&work, "", (geometric_mean(&rates), "seeds per second"));
     if !ratios.is_empty() {
         row("the same in the other build", "this build", (geometric_mean(&ratios), "times as fast"));
+    }
+}
+
+fn steps() {
+    for protocol in instructions::STEPPED {
+        let (work, count) = (format!("a step of `{protocol}`"), instructions::per_step(current(), protocol));
+        row(&work, "", (count, "instructions"));
+        if let Some(other) = other() {
+            row(&work, "the other build", (count / instructions::per_step(&other, protocol), "times the instructions"));
+        }
     }
 }
 
