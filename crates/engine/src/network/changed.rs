@@ -1,13 +1,12 @@
 //! Links whose properties faults have changed, and the fates of their messages.
 
 use crate::faults::plan::Ends;
-use crate::network::links::Fate;
+use crate::network::links::{Arrival, Fate};
 use crate::network::model::{LinkModel, ModelChange};
 use crate::network::sides::Sides;
-use crate::network::state::Network;
+use crate::network::state::{Network, REMEMBERED};
 use crate::observe::message_names::is_named;
 use crate::observe::trace::kind_of_value;
-use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
 
 /// A new change of links. [`Changed`] explains the fields.
@@ -47,7 +46,53 @@ impl Changed {
     }
 }
 
+/// The properties of links on which no further message can tell anything new about a change.
+#[derive(Default)]
+pub(super) struct KnownLinks {
+    /// The index in `models`, by sender and receiver.
+    places: [[Option<u8>; REMEMBERED]; REMEMBERED],
+    models: Vec<LinkModel>,
+}
+
+impl KnownLinks {
+    #[inline(always)]
+    fn get(&self, from: NodeId, to: NodeId) -> Option<&LinkModel> {
+        self.models.get(usize::from((*self.places.get(from.index())?.get(to.index())?)?))
+    }
+}
+
 impl Network {
+    /// Sends a message that arrives once and with an ordinary delay, as most do even under faults. Otherwise returns
+    /// `None`, and leaves the message to [`Network::send`].
+    #[inline(always)]
+    pub fn send_usually(&mut self, now: Nanos, from: NodeId, to: NodeId) -> Option<Arrival> {
+        let arrival = if !self.are_messages_alike {
+            return None;
+        } else if from == to {
+            self.links.loop_back(from.index(), now)
+        } else if self.is_cut(from, to) {
+            return None;
+        } else if let Some(model) = self.known_links.get(from, to) {
+            self.links.usual_arrival(from.index(), to.index(), now, model)?
+        } else {
+            self.learn_link(from, to);
+            return None;
+        };
+        self.traffic.sent = self.traffic.sent.wrapping_add(1);
+        Some(arrival)
+    }
+
+    #[inline(never)]
+    fn learn_link(&mut self, from: NodeId, to: NodeId) {
+        let is_settled = || self.changed.iter().all(|changed| changed.effective || !changed.concerns(from, to));
+        if from.max(to).index() < REMEMBERED && is_settled() {
+            let model = self.changed_link(from, to, None);
+            let KnownLinks { places, models } = &mut self.known_links;
+            places[from.index()][to.index()] = u8::try_from(models.len()).ok();
+            models.push(model);
+        }
+    }
+
     /// Determines which changes affect the kind of the next message.
     #[inline(always)]
     pub fn select(&mut self, message: &dyn std::fmt::Debug) {
@@ -64,7 +109,8 @@ impl Network {
     /// Must be called whenever a change begins or ends, or concerns other links.
     pub(super) fn review_changes(&mut self) {
         self.selects_kinds = self.changed.iter().any(|changed| !changed.kinds.is_empty());
-        self.known_links = Lookup::new();
+        self.known_links = KnownLinks::default();
+        self.look_whether_quiet();
     }
 
     /// Determines which changes affect the next packet, which has messages of these kinds.
@@ -86,7 +132,7 @@ impl Network {
             return self.links.fate(ends.0, ends.1, now, model, size);
         }
 
-        if let Some(model) = self.known_links.get(&(from, to)) {
+        if let Some(model) = self.known_links.get(from, to) {
             return self.links.fate(ends.0, ends.1, now, model, size);
         }
         self.fate_with_all_changes(now, from, to, size)
@@ -107,13 +153,7 @@ impl Network {
                 self.changed[place].effective = true;
             }
         }
-        let fate = self.links.fate(ends.0, ends.1, now, &active, size);
-
-        // Later messages on this link can tell nothing new about the changes.
-        if !self.selects_kinds && self.changed.iter().all(|changed| changed.effective || !changed.concerns(from, to)) {
-            self.known_links.insert((from, to), active);
-        }
-        fate
+        self.links.fate(ends.0, ends.1, now, &active, size)
     }
 
     /// Returns the properties of a link with all its changes, except for those of one occurrence.
@@ -138,7 +178,7 @@ impl Network {
         let sides = links.map(|links| links.iter().map(|(from, to)| Sides::new(from, to)).collect());
         let alone = (self.model.models.len() == 1).then(|| self.model.models[0].with(&self.model.changes[fault]));
         self.changed.push(Changed { by, fault, sides, kinds, replaces, is_selected: true, effective: false, alone });
-        self.look_whether_quiet();
+        self.review_changes();
     }
 
     /// Limits the change that occurrence `by` has made to these links.
@@ -152,6 +192,6 @@ impl Network {
     /// Reverts the changes that occurrence `by` has made.
     pub fn unchange(&mut self, by: usize) {
         self.changed.retain(|changed| changed.by != by);
-        self.look_whether_quiet();
+        self.review_changes();
     }
 }

@@ -53,6 +53,14 @@ impl Fate {
     }
 }
 
+/// The fate of a message that arrives once, with an ordinary delay.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Arrival {
+    /// The number of the message on its link, from 1.
+    pub number: u64,
+    pub at: Nanos,
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Link {
     /// Not initialized before the first message.
@@ -102,6 +110,28 @@ impl Link {
             return (self.handed, None);
         }
         (self.handed, Some(now + model.latency.draw(self.stream.at(first.wrapping_add(word::LATENCY)))))
+    }
+
+    /// Sends a message that arrives once and with an ordinary delay, on a link of unlimited bandwidth. Returns `None`
+    /// and sends nothing if [`Link::fate_slow`] has another fate for it.
+    #[inline(always)]
+    fn usual_arrival(&mut self, now: Nanos, model: &LinkModel) -> Option<Arrival> {
+        let at = |word| self.stream.at(self.handed.wrapping_mul(WORDS_PER_FATE).wrapping_add(word));
+        let happens = |word, upper: Chance, lower: Chance| {
+            !(upper.is_never() && lower.is_never())
+                && (upper.happens((at(word) >> 32) as u32) || lower.happens(at(word) as u32))
+        };
+        let straggling = model.straggle.map_or(Chance::NEVER, |straggle| straggle.chance);
+        if happens(word::LOSS_AND_COPY, model.loss, model.duplication)
+            || happens(word::CORRUPTION_AND_STRAGGLING, model.corruption, straggling)
+            || model.replay.is_some_and(|replay| happens(word::REPLAY, replay.chance, Chance::NEVER))
+        {
+            return None;
+        }
+
+        let earliest = now + model.latency.draw(at(word::LATENCY));
+        self.handed = self.handed.wrapping_add(1);
+        Some(Arrival { number: self.handed, at: self.arrival(earliest, model.order) })
     }
 
     #[inline(never)]
@@ -225,6 +255,20 @@ impl Links {
         self.link(from, to).fate_fast(now, model)
     }
 
+    /// See [`Link::usual_arrival`].
+    #[inline(always)]
+    pub fn usual_arrival(&mut self, from: usize, to: usize, now: Nanos, model: &LinkModel) -> Option<Arrival> {
+        self.link(from, to).usual_arrival(now, model)
+    }
+
+    /// Numbers a message of a node to itself, which arrives at once.
+    #[inline(always)]
+    pub fn loop_back(&mut self, node: usize, now: Nanos) -> Arrival {
+        let link = self.link(node, node);
+        link.handed = link.handed.wrapping_add(1);
+        Arrival { number: link.handed, at: now }
+    }
+
     #[inline(always)]
     fn link(&mut self, from: usize, to: usize) -> &mut Link {
         let link = match &mut self.table {
@@ -297,6 +341,26 @@ mod tests {
         let replayed = large.iter().filter_map(|fate| fate.replayed.zip(fate.arrives.ok()));
         assert!(replayed.clone().count() > 10);
         assert!(replayed.into_iter().all(|(again, first)| (5000..=9000).contains(&(again - first).0)));
+    }
+
+    #[test]
+    fn the_short_way_takes_exactly_the_usual_messages() {
+        let (chance, span) = (Chance::from_decimal("0.1").unwrap(), Span::new(Nanos(5000), Nanos(9000)));
+        let odd = LinkModel {
+            corruption: chance,
+            replay: Some(Replay { chance, after: span }),
+            straggle: Some(Straggle { chance, length: span }),
+            ..model("0.1", "0.1", Order::Fifo)
+        };
+        let mut links = Links::new(7, Purpose::Link, 3, 3);
+        for fate in fates(&odd, 3, false) {
+            let is_usual = fate.copy_arrives.is_none() && fate.replayed.is_none() && !fate.straggles;
+            let usual = fate.arrives.ok().filter(|_| is_usual).map(|at| Arrival { number: fate.number, at });
+            assert_eq!(links.usual_arrival(0, 1, Nanos::ZERO, &odd), usual);
+            if usual.is_none() {
+                assert_eq!(links.fate(0, 1, Nanos::ZERO, &odd, 1), fate);
+            }
+        }
     }
 
     #[test]

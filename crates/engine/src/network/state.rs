@@ -1,12 +1,11 @@
 //! The state of the network between the nodes: its properties, cut and changed links, and message counters.
 
-use crate::network::changed::Changed;
+use crate::network::changed::{Changed, KnownLinks};
 use crate::network::links::{Fate, Gone, Links};
 use crate::network::model::{LinkModel, NetworkModel};
 use crate::network::sides::Sides;
 use crate::observe::trace::Sent;
 use crate::overrides::{Draws, End};
-use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Purpose};
 
 /// Counters for all messages between nodes.
@@ -54,8 +53,8 @@ impl Cut {
     }
 }
 
-/// The network remembers which links between this many nodes are cut.
-const REMEMBERED: usize = 16;
+/// The network remembers the state of the links between this many nodes.
+pub(super) const REMEMBERED: usize = 16;
 
 pub(crate) struct Network {
     pub model: NetworkModel,
@@ -66,8 +65,9 @@ pub(crate) struct Network {
     pub(super) changed: Vec<Changed>,
     /// Whether a change concerns only some kinds of messages.
     pub(super) selects_kinds: bool,
-    /// The properties of links with several changes, which are slow to combine.
-    pub(super) known_links: Lookup<(NodeId, NodeId), LinkModel>,
+    pub(super) known_links: KnownLinks,
+    /// Whether the fate of a message depends only on its link and its number.
+    pub(super) are_messages_alike: bool,
     /// Whether the latest change of a property applies instead of the harshest, as in earlier releases.
     pub latest_wins: bool,
     /// The draws about messages between nodes.
@@ -100,7 +100,8 @@ impl Network {
             known_cuts,
             changed,
             selects_kinds: false,
-            known_links: Lookup::new(),
+            known_links: KnownLinks::default(),
+            are_messages_alike: false,
             latest_wins,
             draws,
             sizes_count,
@@ -127,10 +128,11 @@ impl Network {
     /// Updates `quiet` and forgets `known_cuts`. Must be called whenever links are cut, changed or healed.
     pub(super) fn look_whether_quiet(&mut self) {
         self.known_cuts = [[None; REMEMBERED]; REMEMBERED];
-        self.review_changes();
         let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
         self.are_links_plain = plain && self.cuts.is_empty() && self.changed.is_empty();
-        self.quiet = self.are_links_plain && self.draws.are_plain() && !self.carries_packets;
+        self.are_messages_alike =
+            self.draws.are_plain() && !(self.carries_packets || self.sizes_count || self.selects_kinds);
+        self.quiet = self.are_links_plain && self.are_messages_alike;
     }
 
     /// Returns whether a message on this link can only be lost or arrive once. If so, the caller can use
@@ -293,7 +295,7 @@ impl Network {
         self.changed.retain(|changed| lasting.contains(&changed.by));
         self.changed.iter_mut().for_each(|changed| changed.alone = None);
         let healed = self.cuts.extract_if(.., |cut| !lasting.contains(&cut.by)).collect();
-        self.look_whether_quiet();
+        self.review_changes();
         healed
     }
 }

@@ -2,6 +2,7 @@
 
 mod client_links;
 mod forwarding;
+mod messages;
 mod packets;
 mod streams;
 mod syncs;
@@ -197,24 +198,6 @@ impl TimedTransport {
         }
     }
 
-    /// Sends a message with any possible fate.
-    #[inline(never)]
-    fn send_slow(&mut self, now: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
-        if self.network.carries_packets && from != to {
-            return self.send_in_stream(now, from, to, id, message);
-        }
-        let size = if self.network.sizes_count { message.size() } else { 0 };
-        self.network.select(message);
-        let (fate, sent) = self.network.send(now, from, to, size);
-
-        let mut copies = 0;
-        fate.for_each_arrival(|at| {
-            self.queue.push(at, Event::Deliver(Envelope { from, to, number: fate.number, message: id }));
-            copies += 1;
-        });
-        Sending { fate: sent, number: fate.number, copies }
-    }
-
     /// Changes everything that is drawn from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.timer_seed.salts.push(salt);
@@ -287,7 +270,7 @@ impl TimedTransport {
 impl Transport for TimedTransport {
     fn send(&mut self, now: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
         if !self.network.is_quiet(from, to) {
-            return self.send_slow(now, from, to, id, message);
+            return self.send_under_faults(now, from, to, id, message);
         }
         let (number, arrives) = self.network.send_quietly(now, from, to);
         let Some(at) = arrives else { return Sending { fate: Sent::Lost, number, copies: 0 } };
