@@ -73,11 +73,11 @@ impl HashTable {
 
         // Merging is commutative and idempotent, so copies may arrive in any order, and more than once.
         let own = cx.stable().copy(key);
-        let copy = own.map_or_else(|| other.clone(), |own| own.merged(other));
-        if own == Some(&copy) {
+        if own.is_some_and(|own| own.covers(other)) {
             return;
         }
 
+        let copy = own.map_or_else(|| other.clone(), |own| own.merged(other));
         cx.write(Change::Store { key, partition: cx.config().partition_of(key), copy });
         planted!(cx, Bug::AcknowledgedBeforeDurable => cx.skip_sync());
     }

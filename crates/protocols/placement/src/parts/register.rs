@@ -99,6 +99,17 @@ impl<V: Copy + Eq> Register<V> {
         }
     }
 
+    /// Returns whether merging another copy would change nothing.
+    pub(crate) fn covers(&self, other: &Register<V>) -> bool {
+        other.last.iter().all(|(client, write)| {
+            self.last.get(client).is_some_and(|own| {
+                let mut merged = *own;
+                merged.take_in(*write);
+                merged == *own
+            })
+        })
+    }
+
     /// Returns this copy with another one merged into it.
     #[must_use]
     pub fn merged(&self, other: &Register<V>) -> Self {
