@@ -208,9 +208,9 @@ fn a_hunt_shrinks_a_shorter_run_in_place_of_a_long_one() {
 }
 
 #[test]
-fn a_stall_loses_the_slow_pace_of_its_clients() {
+fn a_stall_loses_the_pauses_of_its_clients_but_not_their_patience() {
     let slow = ["--set", r#"workload.think=["0s","30s"]"#, "--set", "workload.deadline=100s"];
     let shrunk = splitbrain(&[&["shrink", "two-phase-commit", "--bug", "never-forgets", "--json"], &slow[..]].concat());
     let workload = &shrunk.json()["file"]["workload"];
-    assert!(workload.is_object() && workload.get("think").or(workload.get("deadline")).is_none(), "{workload}");
+    assert!(workload["deadline"] == "100s" && workload.get("think").is_none(), "{workload}");
 }

@@ -72,15 +72,11 @@ fn fewer_operations(failure: &Failure) -> Vec<ScenarioFile> {
     variants(failure, fewer, |file, operations| file.workload.operations = operations)
 }
 
-/// Gives the clients their default pauses and timeouts. A stall takes many of the longest of them to show.
+/// Gives the clients their default pauses, because a stall takes many of them to show. Their timeouts stay: shorter
+/// ones could stall correct code on a slow network.
 fn usual_pace(failure: &Failure) -> Vec<ScenarioFile> {
-    let WorkloadConfig { timeout, backoff, deadline, think, quiet, .. } = WorkloadConfig::default();
-    variants(failure, [true, false], |file, with_timeouts| {
-        let workload = &mut file.workload;
-        (workload.think, workload.quiet) = (think, quiet);
-        if with_timeouts {
-            (workload.timeout, workload.backoff, workload.deadline) = (timeout, backoff, deadline);
-        }
+    variants(failure, [WorkloadConfig::default()], |file, usual| {
+        (file.workload.think, file.workload.quiet) = (usual.think, usual.quiet);
     })
 }
 
