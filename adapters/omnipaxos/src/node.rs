@@ -337,4 +337,9 @@ impl Protocol for OmniNode {
     fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
         Some(Self::liveness_bound(config, nodes, delays))
     }
+
+    /// One `AcceptSync` carries all entries that a follower lacks.
+    fn batch(_: &Config) -> u64 {
+        u64::MAX
+    }
 }

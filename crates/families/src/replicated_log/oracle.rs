@@ -106,19 +106,18 @@ impl Oracle<ReplicatedLog> for LogOracle {
         self.known_to(survivors, self.due).is_ok()
     }
 
-    /// Counts the committed entries that each member does not know to be committed. A leader may first have to search
-    /// through the uncommitted entries at the end of a member's log, or decide the open slots one by one.
+    /// Counts the committed entries that each member does not know to be committed, and the slots that wait for a
+    /// decision. A leader may first have to search through the uncommitted entries at the end of a member's log.
     fn backlog(&self, survivors: &[bool]) -> Backlog {
-        let members = self.applied.configuration().map(|configuration| configuration.members());
-        let counts = |node: &NodeId| survivors[node.index()] && members.is_none_or(|members| members.has(*node));
-        let lag = |node: NodeId| Backlog {
-            missing: self.committed.last().0.saturating_sub(self.committed.reached(node).0.0),
-            unseen: self.committed.departs(node, &self.logs) + self.slots.after(node, self.committed.last()),
-        };
-        NodeId::all(survivors.len() as u32).filter(counts).map(lag).fold(Backlog::default(), |sum, one| Backlog {
-            missing: sum.missing + one.missing,
-            unseen: sum.unseen.max(one.unseen),
-        })
+        let configured = self.applied.configuration().map(|configuration| configuration.members());
+        let counts = |node: &NodeId| survivors[node.index()] && configured.is_none_or(|members| members.has(*node));
+        let members = || NodeId::all(survivors.len() as u32).filter(counts);
+        let last = self.committed.last();
+
+        let lags = members().map(|node| last.0.saturating_sub(self.committed.reached(node).0.0));
+        let open = members().map(|node| self.slots.after(node, last)).max();
+        let unseen = members().map(|node| self.committed.departs(node, &self.logs)).max();
+        Backlog { missing: lags.chain(open).sum(), unseen: unseen.unwrap_or(0) }
     }
 }
 
