@@ -143,7 +143,7 @@ impl Committed {
         match own {
             Some(term) if term != chosen.term => Err(format!(
                 "two different entries are committed at {shared}: one of {} at {}, and one of {term} at {node}",
-                chosen.by, chosen.term
+                chosen.term, chosen.by
             )),
             Some(_) | None => Ok(()),
         }
