@@ -73,7 +73,11 @@ fn every_command_checks_or_names_each_key() {
 #[test]
 fn a_hunt_keeps_its_plans_and_a_limit_from_the_command_line() {
     let hunt = |expect: Value, more: &str| with("kept", "raft", &expect, &format!("hunt s.json --seeds 0..3{more}"));
-    let plans = |expect| hunt(expect, "").value("seeds").split_once("with").unwrap().1.to_owned();
+    let plans = |expect| {
+        let report = hunt(expect, " --json").json();
+        Vec::from_iter(report["plans"].as_array().unwrap().iter().map(|row| row["plan"].clone()))
+    };
+    assert!(plans(json!({})).len() > 30);
     assert_eq!(plans(json!({ "blocks": { "while": "nap" } })), plans(json!({})));
     assert!(hunt(json!({}), " --set expect.leader-within=1ms").out.contains("violated leader-within"));
 }

@@ -53,7 +53,7 @@ pub fn text(
     all: bool,
     shrunk: Option<usize>,
 ) -> String {
-    let used = (0..candidates.len()).filter(|plan| is_listed(candidates, hunt, *plan)).count();
+    let used = hunt.tallies.iter().filter(|tally| tally.seeds > 0).count();
     let mut lines = vec![
         format!("{}: {}", scenario.id, scenario.file.about),
         String::new(),
