@@ -30,6 +30,24 @@ fn a_hunt_leaves_out_the_skipped_plans() {
 }
 
 #[test]
+fn a_hunt_says_that_it_does_not_use_the_seeds_of_the_scenario() {
+    for (key, value, advice) in [("seed", json!(7), "--seeds 7..8"), ("seeds", json!("5..9"), "--seeds 5..9")] {
+        let scenario = json!({ "protocol": "raft", "nodes": 3, key: value }).to_string();
+        let hunt = ["hunt", &file(&format!("hunt-with-{key}"), scenario), "--bug=no-up-to-date-check", "--no-shrink"];
+        let warning = format!("the scenario's `{key}` has no effect on a hunt: write `{advice}`");
+
+        let (without, with) = (splitbrain(&hunt), splitbrain(&[&hunt[..], &["--seeds", "0..2"]].concat()));
+        assert!(without.err.contains(&warning), "{}", without.err);
+        assert!(!with.err.contains("no effect"), "{}", with.err);
+    }
+}
+
+#[test]
+fn a_hunt_counts_only_the_plans_that_had_a_seed() {
+    assert_eq!(splitbrain(&["hunt", "echo", "--seeds", "0..1"]).value("seeds"), "1 ran, with 1 plan");
+}
+
+#[test]
 fn the_grammar_finds_a_bug_without_its_plan_and_the_run_repeats() {
     let hunt = ["hunt", "paxos", "--bug", "ballot-used-again", "--only-plan", "episodes", "--no-shrink", "--json"];
     let failure = splitbrain(&hunt).json()["failures"][0].take();

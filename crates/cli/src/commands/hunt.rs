@@ -35,7 +35,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let scenario = &opened.scenario;
     skip_plans(&mut candidates, &args.skip_plan, opened.entry)?;
     let servers = ForServers::add_to(&mut candidates, opened.entry, !args.no_failpoints);
-    warn_of_idle_options(args, servers.is_some());
+    warn_of_idle_options(args, scenario, servers.is_some());
     let budget @ Budget { seeds, time } = Budget::of(args, &opened, invocation);
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
         ControlFlow::Continue(session) => session,
@@ -125,7 +125,13 @@ fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry
     if candidates.is_empty() { bad("no plan is left".to_owned()) } else { Ok(()) }
 }
 
-fn warn_of_idle_options(args: &HuntArgs, is_of_servers: bool) {
+fn warn_of_idle_options(args: &HuntArgs, scenario: &Scenario, is_of_servers: bool) {
+    let one = scenario.file.seed.map(|seed| ("seed", SeedRange { first: seed.0, last: seed.0 }));
+    if let Some((key, seeds)) = scenario.file.seeds.map(|seeds| ("seeds", seeds)).or(one)
+        && args.seeds.is_none()
+    {
+        warn_once(format!("the scenario's `{key}` has no effect on a hunt: write `--seeds {seeds}`, or use `sweep`"));
+    }
     if args.no_failpoints && !is_of_servers {
         warn_once(
             "--no-failpoints has no effect: only a hunt for `servers` without a chosen plan has failpoints".to_owned(),
