@@ -74,6 +74,13 @@ fn a_leader_gets_time_to_decide_the_slots_that_earlier_terms_have_left_open() {
 }
 
 #[test]
+fn a_leader_repeats_lost_proposals_without_waiting_for_its_heartbeats() {
+    let report = passes("run", "lost-proposals", &["--json"]).json();
+    assert!(report["clients"]["longest_gap_ns"].as_u64() > Some(2_000_000_000), "{}", report["clients"]);
+    assert!(report["calm_wait_ns"].as_u64().is_some_and(|wait| wait < 100_000_000), "{}", report["calm_wait_ns"]);
+}
+
+#[test]
 fn multi_paxos_promises_no_progress_while_its_members_can_fall_ever_further_behind() {
     let report = passes("run", "lagging-successor", &["--json"]).json();
     assert!(report["clients"]["longest_gap_ns"].as_u64() > Some(2_000_000_000), "{}", report["clients"]);

@@ -10,4 +10,4 @@ config:
 network: { latency: { uniform: [1ms, 15ms] } }
 workload: { clients: 12, think: 0s, timeout: 60ms }
 run: { for: 15s }
-seed: 91
+seed: 0

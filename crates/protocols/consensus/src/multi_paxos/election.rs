@@ -201,6 +201,7 @@ impl MultiPaxos {
     pub(super) fn become_follower(&mut self, cx: &mut Context<Self>) {
         if let Role::Leader { .. } = self.role {
             self.abandon_requests(cx);
+            self.unrepeated.clear();
             cx.cancel_timer(Timer::Heartbeat);
             if cx.config().membership.is_some() {
                 cx.cancel_timer(Timer::Administrator);

@@ -2,7 +2,7 @@
 
 use crate::multi_paxos::{Change, Config, Configurations, Disk, Message, MultiPaxos, Role, Timer, View};
 use splitbrain_core::marks::planted;
-use splitbrain_core::node::{Context, Fact, Node, NodeId, NotDurable, Record, RequestId, Requires};
+use splitbrain_core::node::{Context, Fact, Node, NodeId, NotDurable, Record, RequestId, Requires, SortedMap};
 use splitbrain_core::spec::picture::Votes;
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
 use splitbrain_families::store::Op;
@@ -23,6 +23,7 @@ impl MultiPaxos {
             role: Role::Follower,
             leader: None,
             preempted_by: Term(0),
+            unrepeated: SortedMap::new(),
             has_granted_lease: false,
             commit_index: Index(0),
             last_applied: Index(0),

@@ -108,7 +108,7 @@ impl Protocol for MultiPaxos {
         }
 
         let elections = if config.membership.is_some() { 20 } else { 0 };
-        // Lost proposals are repeated with the heartbeats, one batch at a time.
+        // Lost proposals are repeated one batch at a time. If that is lost too, it waits for the next heartbeat.
         // A client has up to two open proposals, because it may have repeated its request.
         let repeats = config.heartbeat * u64::from(delays.clients / config.batch) * 2;
         Some(config.timeouts().steady_bound(delays, config.queue(delays.clients), elections) + repeats)

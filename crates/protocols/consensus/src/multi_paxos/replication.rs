@@ -5,6 +5,7 @@ use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 use splitbrain_parts::quorum::Tally;
+use std::ops::Range;
 
 impl MultiPaxos {
     /// Fills the next slots, as far as allowed. First, "the leader … proposes again the commands of the pvalues it has
@@ -76,18 +77,47 @@ impl MultiPaxos {
 
     /// Sends each node a heartbeat with the slots that it has not acknowledged.
     pub(super) fn send_heartbeats(&mut self, cx: &mut Context<Self>) {
-        let Role::Leader { votes, .. } = &self.role else { return };
-        for peer in cx.peers().filter(|peer| self.is_member(*peer)) {
-            let open = votes.iter().filter(|(_, tally)| !tally.has(peer)).take(cx.config().batch as usize);
-            let proposed = |index: Index| cx.stable().entry(index).map(|entry| (index, entry.command));
-            let slots = open.filter_map(|(index, _)| proposed(*index)).collect();
-            cx.send(peer, Message::Accept { term: cx.stable().promised, slots, commit: self.commit_index });
+        let Role::Leader { next, .. } = self.role else { return };
+        for peer in cx.peers() {
+            if self.is_member(peer) {
+                let slots = self.next_repeat(peer, self.commit_index.next()..next, cx);
+                cx.send(peer, Message::Accept { term: cx.stable().promised, slots, commit: self.commit_index });
+            }
         }
 
         self.repeat_round(cx);
         self.prepare_new_members(cx);
         self.fill_until_change(cx);
         cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
+    }
+
+    /// Returns a batch of the slots that a peer has not acknowledged, and notes where the rest is.
+    fn next_repeat(&mut self, peer: NodeId, among: Range<Index>, cx: &Context<Self>) -> Vec<(Index, Command)> {
+        let Role::Leader { votes, .. } = &self.role else { unreachable!("only a leader repeats proposals") };
+
+        let proposed = |index: Index| cx.stable().entry(index).map(|entry| (index, entry.command));
+        let mut open = votes.range(among.clone()).filter(|(_, tally)| !tally.has(peer)).map(|(index, _)| *index);
+        let slots: Vec<_> = open.by_ref().take(cx.config().batch as usize).filter_map(proposed).collect();
+
+        match slots.last().filter(|_| open.next().is_some()) {
+            Some((last, _)) => self.unrepeated.insert(peer, last.next()..among.end),
+            None => self.unrepeated.remove(&peer),
+        };
+        slots
+    }
+
+    /// Answers the acknowledgement of a repeated batch with the next one. A leader that has lost many proposals would
+    /// otherwise need a heartbeat for each batch, and serve nobody meanwhile.
+    fn continue_repeat(&mut self, peer: NodeId, accepted: &[Index], cx: &mut Context<Self>) {
+        let Some(rest) = self.unrepeated.get(&peer).cloned() else { return };
+        if accepted.last().is_none_or(|last| last.next() != rest.start) {
+            return;
+        }
+
+        let slots = self.next_repeat(peer, rest, cx);
+        if !slots.is_empty() {
+            cx.send(peer, Message::Accept { term: cx.stable().promised, slots, commit: self.commit_index });
+        }
     }
 
     /// "If b ≥ ballot_num: ballot_num := b; accepted := accepted ∪ {(b, s, p)}." (PMMC, 2.1)
@@ -157,6 +187,7 @@ impl MultiPaxos {
                 tally.add(from);
             }
         }
+        self.continue_repeat(from, slots, cx);
         self.advance_commit(cx);
     }
 }

@@ -10,6 +10,7 @@ use splitbrain_parts::reads::PendingReads;
 use splitbrain_parts::snapshot;
 use std::collections::VecDeque;
 use std::fmt;
+use std::ops::Range;
 
 /// A state of the store, with the members of the slots after it.
 pub type Snapshot = snapshot::Snapshot<Configurations>;
@@ -193,6 +194,8 @@ pub struct MultiPaxos {
     pub(super) leader: Option<NodeId>,
     /// The highest term in a `Preempted` that this node has received.
     pub(super) preempted_by: Term,
+    /// For each peer, the open slots that did not fit into the last heartbeat, and that this leader must still repeat.
+    pub(super) unrepeated: SortedMap<NodeId, Range<Index>>,
     /// Whether a lease that this node has granted is still valid.
     pub(super) has_granted_lease: bool,
     /// The commit index: all slots up to this one are known to be chosen.
