@@ -307,3 +307,32 @@ fn a_run_is_compared_with_the_same_seed_without_faults() {
         assert_eq!((code, text.as_str()), (Some(2), ""), "{command}");
     }
 }
+
+/// Returns the first check that fails if a deaf node campaigns ever faster after a first failover.
+fn behind_a_deaf_candidate(bugs: &[&str], second_failover: serde_json::Value) -> Option<&'static str> {
+    let scenario = serde_json::json!({
+        "protocol": "raft", "nodes": 5, "config": { "check_quorum": true, "bugs": bugs }, "run": { "for": "11s" },
+        "faults": [
+            { "partition": { "at": "600ms", "shape": { "one-way-in": "n1" } } },
+            { "crash": { "at": "1200ms", "target": "leader", "for": "0s" } },
+            { "clock": { "at": "2400ms", "target": "n1", "change": { "drift": "1500000ppm" } } },
+            { "crash": second_failover },
+        ],
+    });
+    let failed = |seed| run_text(&scenario.to_string(), seed).summary.late.first().map(|found| found.invariant);
+    (0..8).find_map(failed)
+}
+
+#[test]
+fn an_election_counts_as_missed_before_the_clock_of_a_deaf_node_speeds_up() {
+    let once = serde_json::json!({ "at": "3s", "target": "leader", "for": "0s" });
+    assert_eq!(behind_a_deaf_candidate(&["timer-reset-on-denied-vote"], once.clone()), Some("leader-elected"));
+    assert_eq!(behind_a_deaf_candidate(&[], once), None);
+}
+
+#[test]
+fn a_fault_that_waits_for_a_leader_does_not_excuse_that_none_is_elected() {
+    let repeated = serde_json::json!({ "at": "3s", "every": "2s", "target": "leader", "for": "0s" });
+    assert_eq!(behind_a_deaf_candidate(&["timer-reset-on-denied-vote"], repeated.clone()), Some("leader-elected"));
+    assert_eq!(behind_a_deaf_candidate(&[], repeated), None);
+}

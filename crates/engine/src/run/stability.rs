@@ -127,18 +127,20 @@ impl World<'_> {
     fn hasty_candidates(&mut self) -> Vec<NodeId> {
         let nodes = if self.setup.deaf_are_harmless { self.setup.nodes } else { 0 };
         let (elected, before) = (self.transport.last_election(), std::mem::take(&mut self.deaf_since));
+
+        // A node can miss an election before its clock speeds up.
+        let network = &self.transport.network;
+        let is_deaf = |id: &NodeId| NodeId::all(nodes).all(|other| other == *id || network.would_cut(other, *id));
+        for id in NodeId::all(nodes).filter(is_deaf) {
+            self.deaf_since.insert(id, before.get(&id).copied().unwrap_or(elected));
+        }
+
         let mut hasty: Vec<NodeId> =
             NodeId::all(nodes).filter(|id| self.transport.clocks[id.index()].clock.ppm() > 0).collect();
-
         hasty.retain(|id| {
-            if !NodeId::all(nodes).all(|other| other == *id || self.transport.network.would_cut(other, *id)) {
-                return true;
-            }
-            let since = before.get(id).copied().unwrap_or(elected);
-            self.deaf_since.insert(*id, since);
-
             let alone: Vec<bool> = NodeId::all(nodes).map(|other| other == *id).collect();
-            since == elected || self.ask_oracle(|oracle| oracle.backlog(&alone)).missing == 0
+            let has_missed_one = self.deaf_since.get(id).is_some_and(|since| *since != elected);
+            !has_missed_one || self.ask_oracle(|oracle| oracle.backlog(&alone)).missing == 0
         });
         hasty
     }

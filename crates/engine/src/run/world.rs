@@ -34,7 +34,7 @@ pub(crate) struct World<'s> {
     pub transport: TimedTransport,
     pub clients: Clients,
     pub agenda: Agenda<'s>,
-    /// For each deaf node with a fast clock, the time of the last election that it could hear of.
+    /// For each deaf node, the time of the last election that it could hear of.
     pub deaf_since: SortedMap<NodeId, Option<Nanos>>,
 }
 

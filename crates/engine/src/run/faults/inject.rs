@@ -41,7 +41,7 @@ impl Injector {
 
     #[inline(never)]
     pub fn handle(&mut self, world: &mut World, event: FaultEvent) {
-        world.transport.disturbed = true;
+        world.transport.disturbed |= !matches!(event, FaultEvent::Ahead { .. } | FaultEvent::Begin { .. });
         match event {
             FaultEvent::Ahead { planned } => {
                 world.agenda.queue_next(&mut world.transport);
@@ -91,13 +91,17 @@ impl Injector {
     #[cold]
     fn inject(&mut self, world: &mut World, planned: usize) {
         if self.machines.is_quiet(world.cluster.now) {
+            world.transport.disturbed = true;
             return self.postpone(world, planned);
         }
+
+        // A fault that waits for a leader disturbs nothing, so it must not restart the time limit for an election.
         let Some(nodes) = self.resolve(world, planned) else {
             world.agenda.count_of(planned).deferred += 1;
             self.targets.wait(planned);
             return world.transport.awaiting_leader.push(planned);
         };
+        world.transport.disturbed = true;
 
         // A node without processes ends as in a crash. Only its connections show the difference.
         let is_kill = world.agenda[planned].action == Action::Node(NodeFault::Killed);
