@@ -57,6 +57,13 @@ fn the_grammar_finds_a_bug_without_its_plan_and_the_run_repeats() {
     assert!(again.code == 1 && again.out.contains(failure["evidence"].as_str().unwrap()), "{}", again.out);
 }
 
+/// `leader-kept` applies only to a leader that all nodes had heard from before the cut.
+#[test]
+fn a_siege_lets_the_cluster_settle_first() {
+    let hunt = "hunt raft --bug pre-vote-ignores-leader --only-plan episodes --seeds 0..1000 --no-shrink --json";
+    assert_eq!(splitbrain(&Vec::from_iter(hunt.split(' '))).json()["failures"][0]["check"], "leader-kept");
+}
+
 #[test]
 fn a_protocol_that_relies_on_timing_gets_no_episodes() {
     let report = splitbrain(&["hunt", "three-phase-commit", "--seeds", "0..1", "--json"]).json();
