@@ -24,6 +24,8 @@ pub(super) fn features() -> Vec<Feature> {
     vec![
         persistence("no-persistence", "none"),
         persistence("lazy-persistence", "lazy"),
+        // Of two features that exclude each other, a variant keeps the first. Few plans permit this one.
+        lost_node("lost-master", "n1", json!({ "nodes": 6, "config": { "servers": 3, "wait": 0, "applications": 0 } })),
         Feature::config("wait-for-one", json!({ "wait": 1 })),
         Feature::config("min-replicas", json!({ "min_replicas": 1 })),
         Feature::config("expiry", json!({ "ttl": "500ms" })),
@@ -43,6 +45,5 @@ pub(super) fn features() -> Vec<Feature> {
         )
         .only_under(&["calm", "default"]),
         other_settings(json!({ "min_replicas": 1, "max_lag": "150ms", "retry": "70ms" })),
-        lost_node("lost-master", "n1", json!({ "nodes": 6, "config": { "servers": 3, "wait": 0, "applications": 0 } })),
     ]
 }
