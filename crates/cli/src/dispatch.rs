@@ -133,7 +133,7 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
         Command::Play(args) => play::run(catalog, args),
         Command::Sweep(args) => sweep::run(catalog, args, typed, cli.quiet),
         Command::Cause(args) => cause::run(catalog, args, cli.quiet),
-        Command::Replay(args) => replay::run(catalog, args),
+        Command::Replay(args) => replay::run(catalog, args, cli.quiet),
         #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
         Command::Inspect(args) => crate::commands::inspect::run(catalog, args, cli.quiet),
         #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

@@ -7,6 +7,7 @@ pub(crate) mod campaign;
 pub(crate) mod catalog;
 pub(crate) mod claim_file;
 pub(crate) mod compare;
+pub(crate) mod control;
 pub(crate) mod described;
 pub(crate) mod doing;
 pub(crate) mod executables;

@@ -9,6 +9,7 @@ use splitbrain_core::node::host::HostRecord;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::Seed;
 use splitbrain_search::hunt::Cause;
+use splitbrain_search::replay::{Control, Rate};
 use splitbrain_search::shrink::Reason;
 use std::collections::BTreeMap;
 use std::hash::Hasher;
@@ -48,6 +49,15 @@ pub struct FailureFile {
     /// What tells it from other failures of its check, if a hunt for servers has found it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Cause>,
+    /// How often the search of `replay` has found it in the recorded programs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub control: Option<Control>,
+    /// How often the hunt that has recorded it has found it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hunted: Option<Rate>,
+    /// Why a user has accepted it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accepted: Option<String>,
     /// The scenario, with every default filled in.
     pub scenario: Value,
 }
@@ -76,6 +86,9 @@ impl FailureFile {
             fixed: None,
             struck: None,
             cause: None,
+            control: None,
+            hunted: None,
+            accepted: None,
             host: None,
             executables: BTreeMap::new(),
             scenario,

@@ -30,15 +30,16 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
         (None, Some(_)) => found.reason.is_stall(),
         (None, None) => false,
     };
-    match hunt.found.iter().find(|found| !expected(found)) {
+    let counting = Vec::from_iter((0..hunt.found.len()).filter(|index| !hunt.is_allowed(*index)));
+    match counting.iter().map(|index| &hunt.found[*index]).find(|found| !expected(found)) {
         Some(found) if found.reason.is_stall() => VerdictKind::Stalled,
         Some(found) if found.reason == Reason::nondeterminism() => VerdictKind::Nondeterministic,
         Some(_) => VerdictKind::Violated,
-        None if hunt.found.is_empty() && hunt.is_interrupted => VerdictKind::Undecided,
+        None if counting.is_empty() && hunt.is_interrupted => VerdictKind::Undecided,
         None if hunt.found.is_empty() && (expect.violates.is_some() || expect.stalls.is_some()) => VerdictKind::Unmet,
         None if hunt.tallies.iter().any(|tally| tally.undecided > 0) => VerdictKind::Undecided,
         None if hunt.bugs.iter().any(|(_, seeds)| *seeds == 0) => VerdictKind::Vacuous,
-        None if hunt.found.is_empty() && hunt.sometimes.missed().next().is_some() => VerdictKind::Vacuous,
+        None if counting.is_empty() && hunt.sometimes.missed().next().is_some() => VerdictKind::Vacuous,
         None => VerdictKind::Pass,
     }
 }
@@ -64,6 +65,9 @@ pub fn text(
     if hunt.is_out_of_time {
         lines.push("           then the time was over: --time gives it more".to_owned());
     }
+    if let allowed @ 1.. = (0..hunt.found.len()).filter(|index| hunt.is_allowed(*index)).count() {
+        lines.push(format!("allowed    {}, which the last lines name", count(allowed as u64, "known failure")));
+    }
     lines.extend(hunt.places.into_iter().flat_map(coverage));
     lines.extend(hunt.cold_starts.iter().map(|sentence| format!("slow       {sentence}")));
     for check in &hunt.skipped_checks {
@@ -77,7 +81,7 @@ pub fn text(
     }
     if hunt.is_interrupted {
         lines.push("           the hunt was interrupted before its last seed".to_owned());
-    } else if hunt.found.is_empty() {
+    } else if is_complete(hunt) {
         lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
         lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
     }
@@ -98,12 +102,26 @@ pub fn text(
         lines.push(format!("  repeat   {}", run_command("run", undecided.drawn.scenario(), undecided.seed)));
     }
     // After the first failure, most plans and places have hardly been tried.
-    if all || hunt.found.is_empty() {
+    if all || hunt.found.is_empty() || is_complete(hunt) {
         lines.extend(never_hit(&hunt.never_hit));
         lines.push(String::new());
         lines.extend(plans(candidates, hunt));
     }
     joined(lines)
+}
+
+/// Returns a line about each file of a failure.
+pub fn files(hunt: &Hunt) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for line in hunt.filed.iter().flatten().map(ToString::to_string) {
+        lines.extend((!lines.contains(&line)).then_some(line));
+    }
+    lines
+}
+
+/// Returns whether neither a failure nor an interrupt stands in the way of a pass.
+fn is_complete(hunt: &Hunt) -> bool {
+    !hunt.is_interrupted && (0..hunt.found.len()).all(|index| hunt.is_allowed(index))
 }
 
 fn explanation_of(index: usize, hunt: &Hunt) -> Option<usize> {
@@ -149,6 +167,10 @@ pub fn json(
             "repeat": run_command("run", found.drawn.scenario(), found.seed),
         });
         found.cause.iter().for_each(|cause| failure["cause"] = json!(cause));
+        if let Some(Some(filed)) = hunt.filed.get(index) {
+            (failure["state"], failure["file"]) = (json!(filed.standing), json!(filed.path.to_string_lossy()));
+            (failure["allowed"], failure["remark"]) = (json!(filed.is_allowed), json!(filed.remark));
+        }
         explanation_of(index, hunt).iter().for_each(|other| failure["compare"] = json!(other));
         examined.get(index).iter().for_each(|examined| examined.add_to(&mut failure));
         failure
@@ -160,7 +182,7 @@ pub fn json(
     let undecided = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted).map(|undecided| {
         json!({ "why": undecided.why, "repeat": run_command("run", undecided.drawn.scenario(), undecided.seed) })
     });
-    let is_complete = hunt.found.is_empty() && !hunt.is_interrupted;
+    let is_complete = is_complete(hunt);
     let mut report = json!({
         "scenario": scenario.id,
         "protocol": entry.name,

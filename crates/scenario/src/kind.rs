@@ -37,8 +37,8 @@ pub struct NodeKind {
     /// Whether a report counts the messages, as users of Maelstrom expect.
     pub reports_messages: bool,
 
-    /// The number of other seeds that `replay` tries when the stored one no longer fails.
-    pub replay_seeds: u64,
+    /// The size of the search for a stored failure.
+    pub replay: ReplayBudget,
     /// The number of futures in one request of the page. It asks again unless its user stops the hunt.
     pub futures_at_once: u64,
     /// The number of runs that may go into removing faults from a future. A user waits for them.
@@ -79,6 +79,19 @@ pub struct NodeKind {
     pub shrinks_by_time: bool,
 }
 
+/// The work that goes into the question whether a failure is fixed, unless the user sets it.
+#[derive(Clone, Copy)]
+pub struct ReplayBudget {
+    /// The number of seeds that run even if fewer exclude the failure, because a wrong fix can cause another one.
+    pub seeds_min: u64,
+    /// The number of seeds beyond which the answer is "cannot tell".
+    pub seeds_max: u64,
+    /// The number of runs after which a control ends.
+    pub runs_of_control: u64,
+    /// Without a control, the seeds must exclude a failure in one of this many.
+    pub assumed_one_in: u64,
+}
+
 impl NodeKind {
     /// Derives the kind from the two flags that a protocol sets.
     pub fn of(is_external: bool, harness: &Harness) -> Self {
@@ -95,7 +108,12 @@ impl NodeKind {
             skips_unfit_faults: is_program,
             reports_messages: is_program,
 
-            replay_seeds: if is_model { 200 } else { 20 },
+            replay: ReplayBudget {
+                seeds_min: if is_model { 200 } else { 20 },
+                seeds_max: if is_model { 10_000 } else { 1_000 },
+                runs_of_control: if is_server { 80 } else { 400 },
+                assumed_one_in: if is_model { 200 } else { 60 },
+            },
             futures_at_once: if is_model { 10 } else { 1 },
             future_shrinking_runs: if is_model { 150 } else { 12 },
             shrinking_seeds: if is_model { [2, 300] } else { [8, 8] },

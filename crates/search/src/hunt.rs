@@ -22,6 +22,7 @@ use strategy::Strategy;
 
 mod candidates;
 mod cause;
+mod filed;
 pub(crate) mod futures;
 mod job;
 mod overlap;
@@ -34,8 +35,10 @@ mod strategy;
 
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
+pub use filed::{Filed, Standing};
 pub use rounds::Stop;
 pub use search::Search;
+pub(crate) use servers::{Calls, Name};
 pub use similar::{Similar, plainer_failure, shorter_failure};
 
 /// How a hunt goes on, and when it ends.
@@ -134,6 +137,15 @@ pub struct Hunt<'r> {
     pub skipped_plans: Vec<usize>,
     /// The number of kinds of faults that a hunt for servers has not got to in its short runs.
     pub untried_episodes: usize,
+    /// For each failure, its file. Only a command with a folder of failures fills this in.
+    pub filed: Vec<Option<Filed>>,
+}
+
+impl Hunt<'_> {
+    /// Returns whether the hunt passes despite the failure with this index.
+    pub fn is_allowed(&self, index: usize) -> bool {
+        matches!(self.filed.get(index), Some(Some(filed)) if filed.is_allowed)
+    }
 }
 
 /// The number of places that servers have reached, and of those at which a failpoint has struck.

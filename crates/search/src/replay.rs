@@ -1,25 +1,47 @@
 //! Looks for a stored failure around the faults that have caused it.
 //!
 //! Any change of a program shifts its timing and the calls that its failpoints meet, so one run that passes proves
-//! little. The search runs other seeds, and moves each failpoint to the calls around its own.
+//! little. Nor does any number of runs in which the broken program would have passed too. So the same search first runs
+//! on that program, as a *control*. Only other seeds count in both, because they share no luck with the stored run.
+//!
+//! | module | content |
+//! |---|---|
+//! | `runs` | the runs of one seed |
+//! | `moves`, `aim` | the failpoints at other calls of the stored seed; those of another seed |
+//! | `rate` | the number of seeds that must pass |
+
+mod aim;
+mod moves;
+mod rate;
+mod runs;
+
+pub use rate::{Hypothesis, NARROWING, PerMillion, Rate};
 
 use crate::shrink::Reason;
+use rayon::prelude::*;
+use runs::{Outcome, Run};
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::failpoints::{CALLED_BY, FailpointAction, Side};
-use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind};
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::interrupt;
-use splitbrain_scenario::{Runnable, ScenarioFile};
+use splitbrain_scenario::{RunOptions, Runnable, ScenarioFile};
 
-/// The number of later calls to which a failpoint moves, in each of its forms.
-const CALLS: u32 = 6;
-
-/// The values of `choice` that leave nothing, only data, only names, and all changes but one; the last two for both
-/// file systems.
-const DISKS: [u32; 6] = [0, 1, 2, 3, 10, 11];
+/// A control with so many failures and seeds ends early. More would hardly shorten the later searches.
+const ENOUGH: Rate = Rate { failed: 8, seeds: 16 };
 
 /// Prepares a scenario, unless it is invalid.
-pub type Load<'a> = &'a dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>>;
+pub type Load<'a> = &'a (dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>> + Sync);
+
+/// What the search has found in the program that had the failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Control {
+    /// Among the seeds that had the chance to fail.
+    pub rate: Rate,
+    /// The time at which the last failpoint has struck in the stored run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub strike: Option<Nanos>,
+}
 
 /// What the runs of a search have shown.
 #[derive(Default)]
@@ -28,6 +50,10 @@ pub struct Findings {
     pub runs: u64,
     /// The number of those that have a moved failpoint.
     pub moved: u64,
+    /// The number of seeds other than the stored one.
+    pub seeds: u64,
+    /// The number of those that had the chance to fail.
+    pub tested: u64,
     /// The failure, if a run shows it. Otherwise the first failure of another check.
     pub failure: Option<Found>,
     /// The faults that the failure may need, and that have not struck yet: their indexes and headlines.
@@ -44,6 +70,36 @@ impl Findings {
         let idle = || self.idle.first().map(|(_, fault)| format!("`{fault}` never strikes"));
         self.undecided.clone().or_else(idle).or(self.untested.clone())
     }
+
+    /// Estimates the number of seeds among which `needed` have the chance to fail.
+    pub fn seeds_for(&self, needed: u64) -> u64 {
+        match self.tested {
+            0 => needed,
+            // The share of such seeds varies.
+            tested if tested < self.seeds => (needed * self.seeds).div_ceil(tested) * 5 / 4,
+            _ => needed,
+        }
+    }
+
+    /// Returns whether the run shows the failure of this check.
+    fn add(&mut self, run: Run, check: &str) -> bool {
+        let is_same = run.shows(check);
+        self.runs += 1;
+        self.moved += u64::from(run.moved.is_some());
+
+        match run.outcome {
+            Outcome::Failed(found) if is_same || self.failure.is_none() => self.failure = Some(found),
+            Outcome::Undecided(why) => _ = self.undecided.get_or_insert(why),
+            Outcome::Passed { struck, missed } => {
+                // Some call on some file always occurs, so it does not show that the run has reached the stored place.
+                let is_anywhere = |index| run.moved.is_some_and(|how| how.index == index && how.is_anywhere);
+                self.idle.retain(|(index, _)| !struck[*index] || is_anywhere(*index));
+                self.untested = self.untested.take().and(missed);
+            }
+            Outcome::Failed(_) | Outcome::Beside => {}
+        }
+        is_same
+    }
 }
 
 /// A run that fails.
@@ -52,53 +108,112 @@ pub struct Found {
     pub seed: u64,
     /// Its failpoint, if that is not the stored one.
     pub failpoint: Option<String>,
+    /// Its scenario, if that is not the stored one.
+    pub variant: Option<Box<ScenarioFile>>,
     /// The kind of its failure.
     pub reason: Reason,
     /// What was observed.
     pub evidence: String,
 }
 
-/// A stored failure.
+/// A stored failure, with today's programs.
+#[derive(Clone, Copy)]
 pub struct Stored<'a> {
+    /// Its scenario.
+    pub ready: &'a dyn Runnable,
+    /// Prepares the variants of that.
+    pub load: Load<'a>,
     /// Its seed.
     pub seed: u64,
     /// The check that has failed, or `stalled`.
     pub check: &'a str,
     /// The indexes of the faults that had an effect, if its file has them.
     pub struck: Option<&'a [usize]>,
+    /// Scenarios and the files of earlier releases have none.
+    pub control: Option<Control>,
 }
 
 impl Stored<'_> {
-    /// Continues after the run of the stored seed, with `seeds` others and the moved failpoints, until the check fails.
-    pub fn search(&self, ready: &dyn Runnable, first: &Summary, seeds: u64, load: Load) -> Findings {
-        let file = &ready.scenario().file;
+    /// Returns what a search must exclude before the failure counts as fixed.
+    pub fn hypothesis(&self) -> Hypothesis {
+        let assumed = Hypothesis::Assumed(self.ready.kind().replay.assumed_one_in);
+        self.control.map_or(assumed, |control| Hypothesis::Measured(control.rate))
+    }
+
+    /// Measures the control, with this many seeds or else within the usual budget. Returns `None` after an
+    /// interrupt.
+    pub fn measure(&self, seeds: Option<u64>, progress: &mut dyn FnMut(u64)) -> Option<Control> {
+        // The later faults of the file belong to the recorded strike, wherever today's program has its call.
+        let strike = self.control.and_then(|control| control.strike).or_else(|| {
+            let (aim, options) = (self.aim()?, RunOptions { places: true, ..RunOptions::default() });
+            aim.time_among(&self.ready.run_with(self.seed, options).observations.places.strikes)
+        });
+        let rate =
+            Stored { control: Some(Control { rate: Rate::default(), strike }), ..*self }.rate(seeds, progress)?;
+        Some(Control { rate, strike })
+    }
+
+    /// Counts the other seeds that show the failure today. Returns `None` after an interrupt.
+    pub fn rate(&self, seeds: Option<u64>, progress: &mut dyn FnMut(u64)) -> Option<Rate> {
+        let runs_max = self.ready.kind().replay.runs_of_control;
+        let (mut rate, mut all_runs) = (Rate::default(), 0);
+        for (runs, count) in self.other_seeds(seeds.unwrap_or(runs_max)).zip(1..) {
+            progress(count);
+            all_runs += runs.len() as u64;
+            rate.seeds += u32::from(self.is_tested_by(&runs));
+            rate.failed += u32::from(runs.iter().any(|run| run.shows(self.check)));
+
+            let has_enough = rate.failed >= ENOUGH.failed && rate.seeds >= ENOUGH.seeds;
+            if seeds.is_none() && (has_enough || all_runs >= runs_max) {
+                break;
+            }
+        }
+        (!interrupt::is_set()).then_some(rate)
+    }
+
+    /// Continues after the run of the stored seed until the check fails: with the moved failpoints, and then with other
+    /// seeds. Without a number of those, it takes as many as exclude the hypothesis, if the usual budget allows that.
+    pub fn search(&self, first: &Summary, seeds: Option<u64>, progress: &mut dyn FnMut(u64)) -> Findings {
+        let file = &self.ready.scenario().file;
         let faults = first.faults.iter().map(|fault| fault.fault.clone()).enumerate();
         let idle = faults.filter(|(index, _)| self.may_need(*index, file, first)).collect();
 
         let untested = Some(format!("`{}` has nothing to judge", self.check));
         let mut findings = Findings { idle, untested, ..Findings::default() };
-        if self.note(ready, self.seed, first, None, &mut findings) {
+        if findings.add(self.judge(self.ready, self.seed, first, None), self.check) || self.fails_nearby(&mut findings)
+        {
             return findings;
         }
 
-        // What leads up to a failpoint may be rare, and the stored seed is the most likely to have it.
-        let mut moved = moved(file).into_iter().filter_map(|(how, file)| Some((how, load(&file)?))).peekable();
-        let mut seeds = (1..=seeds).map(|step| self.seed.wrapping_add(step)).peekable();
-        let cut_short =
-            ending_at_last_fault(file).filter(|_| ready.kind().shrinks_by_time).and_then(|file| load(&file));
-        let mut fails = |ready: &dyn Runnable, seed, how| {
-            self.note(ready, seed, &ready.run(seed, false).summary, how, &mut findings) || interrupt::is_set()
-        };
-        while moved.peek().is_some() || seeds.peek().is_some() {
-            if moved.next().is_some_and(|(how, ready)| fails(&*ready, self.seed, Some(how)))
-                || seeds.next().is_some_and(|seed| {
-                    fails(ready, seed, None) || cut_short.as_ref().is_some_and(|short| fails(&**short, seed, None))
-                })
-            {
+        let (budget, needed) = (self.ready.kind().replay, self.hypothesis().seeds_needed());
+        for runs in self.other_seeds(seeds.unwrap_or(budget.seeds_max)) {
+            findings.seeds += 1;
+            findings.tested += u64::from(self.is_tested_by(&runs));
+            progress(findings.seeds);
+            if runs.into_iter().any(|run| findings.add(run, self.check)) {
+                break;
+            }
+
+            let is_open = findings.failure.is_none() && findings.undecided.is_none() && findings.tested > 0;
+            let lacks_seeds = needed.is_some_and(|needed| findings.tested < needed);
+            let is_in_reach = needed.is_some_and(|needed| needed <= budget.seeds_max);
+            if seeds.is_none() && findings.seeds >= budget.seeds_min && !(is_open && lacks_seeds && is_in_reach) {
                 break;
             }
         }
         findings
+    }
+
+    /// What leads up to a failpoint may be rare, and the stored seed is the most likely to have it.
+    fn fails_nearby(&self, findings: &mut Findings) -> bool {
+        let run = |(how, file): &(_, ScenarioFile)| {
+            let ready = (self.load)(file)?;
+            Some(self.judge(&*ready, self.seed, &ready.run(self.seed, false).summary, Some(*how)))
+        };
+        moves::moved(&self.ready.scenario().file).chunks(rayon::current_num_threads()).any(|batch| {
+            let runs: Vec<Run> = batch.par_iter().filter_map(run).collect();
+            interrupt::is_set() || runs.into_iter().any(|run| findings.add(run, self.check))
+        })
     }
 
     /// Without a record, these are the faults that do not depend on chance.
@@ -109,141 +224,4 @@ impl Stored<'_> {
             None => !run.faults[index].may_be_missing,
         }
     }
-
-    /// Adds a run to the findings. Returns whether it shows the failure.
-    fn note(&self, ready: &dyn Runnable, seed: u64, run: &Summary, moved: Option<Move>, all: &mut Findings) -> bool {
-        let file = &ready.scenario().file;
-        all.runs += 1;
-        all.moved += u64::from(moved.is_some());
-
-        if let Some((reason, evidence)) = Reason::of(run, &file.expect) {
-            let is_same = reason.check == self.check;
-            if is_same || all.failure.is_none() {
-                let failpoint = moved.and_then(|how| serde_json::to_string(&file.faults[how.index]).ok());
-                all.failure = Some(Found { seed, failpoint, reason, evidence });
-            }
-            return is_same;
-        }
-
-        if let Ending::Undecided(why) = &run.ending {
-            all.undecided.get_or_insert(format!("seed {seed} is undecided: {why}"));
-        } else if has_judged(run, self.check) {
-            // Some call on some file always occurs, so it does not show that the run has reached the stored place.
-            let is_anywhere = |index| moved.is_some_and(|how| how.index == index && how.is_anywhere);
-            all.idle.retain(|(index, _)| run.faults[*index].effective == 0 || is_anywhere(*index));
-            if all.untested.is_some() {
-                // A failpoint that misses is either idle or not needed.
-                let misses = file
-                    .faults
-                    .iter()
-                    .zip(&run.faults)
-                    .any(|(fault, count)| matches!(fault.kind, Kind::Failpoint(_)) && count.effective == 0);
-                all.untested = run.sometimes.missed_in_run().next().filter(|_| !misses);
-            }
-        }
-        false
-    }
-}
-
-/// A failpoint at another call.
-#[derive(Clone, Copy)]
-struct Move {
-    /// Its index among the faults.
-    index: usize,
-    /// Whether it keeps neither the call, the file nor the function of the stored one.
-    is_anywhere: bool,
-}
-
-fn is_on_any_file(failpoint: &Failpoint) -> bool {
-    failpoint.file.as_deref() == Some("*") && failpoint.function.is_none()
-}
-
-/// Returns whether a check has had something to judge. A program names its own assertions.
-fn has_judged(run: &Summary, check: &str) -> bool {
-    if let Some((_, property)) = run.sometimes.properties().find(|(name, _)| *name == check) {
-        return !property.is_missed();
-    }
-    match run.checked.iter().find(|(name, _)| *name == check) {
-        Some((_, count)) => *count > 0,
-        // Limits and stalls need only clients, and the assertions of a driver exist only when they fail.
-        None => !run.not_guaranteed.contains(&check) && (run.clients.done > 0 || run.clients.begun == 0),
-    }
-}
-
-/// Returns the scenario with its final reads right after its last fault, before clients overwrite what that has lost.
-fn ending_at_last_fault(file: &ScenarioFile) -> Option<ScenarioFile> {
-    let start = |fault: &Fault| fault.timing.at.filter(|_| !matches!(fault.kind, Kind::Failpoint(_)));
-    let last =
-        file.faults.iter().map(|fault| Some(start(fault)?.max)).collect::<Option<Vec<_>>>()?.into_iter().max()?;
-
-    let mut file = file.clone();
-    (file.run.length, file.run.after_faults) = (last + Nanos::from_millis(1), Some(Nanos::ZERO));
-    file.workload.script.is_none().then_some(file)
-}
-
-/// Returns the scenario with one failpoint at another call. The nearest are first.
-fn moved(file: &ScenarioFile) -> Vec<(Move, ScenarioFile)> {
-    let mut all = Vec::new();
-    for (index, fault) in file.faults.iter().enumerate().rev() {
-        let Kind::Failpoint(stored) = &fault.kind else { continue };
-        for failpoint in around(stored) {
-            // A file with a generated name is stored as `*` too.
-            let is_anywhere = failpoint.call.is_none() && is_on_any_file(&failpoint) && !is_on_any_file(stored);
-            let mut file = file.clone();
-            file.faults[index].kind = Kind::Failpoint(failpoint);
-            all.push((Move { index, is_anywhere }, file));
-        }
-    }
-    all
-}
-
-/// Returns the failpoints on both sides of the next calls that fit a form of this one.
-fn around(stored: &Failpoint) -> Vec<Failpoint> {
-    let other = if stored.side == Side::Before { Side::After } else { Side::Before };
-    let sides = if stored.does == FailpointAction::Error { &[stored.side][..] } else { &[stored.side, other] };
-
-    // What a power failure leaves depends on the unsynced changes, which an edit can reorder.
-    let with_choice = |choice| {
-        let mut failpoint = stored.clone();
-        failpoint.choice = Some(choice);
-        failpoint
-    };
-    let mut all: Vec<_> = DISKS.into_iter().filter(|_| stored.does.is_power_failure()).map(with_choice).collect();
-
-    for form in forms(stored) {
-        for skip in (0..CALLS).map(|skip| (skip > 0).then_some(skip)) {
-            for side in sides {
-                let mut failpoint = form.clone();
-                (failpoint.skip, failpoint.side) = (skip, *side);
-                all.extend((failpoint != *stored && !all.contains(&failpoint)).then_some(failpoint));
-            }
-        }
-    }
-    all
-}
-
-/// Returns ever wider forms of a failpoint. A compiler can inline its function, and a fix can replace its call.
-fn forms(stored: &Failpoint) -> Vec<Failpoint> {
-    let mut named = stored.clone();
-    named.place = None;
-
-    let mut without_function = named.clone();
-    without_function.function = None;
-
-    // The innermost caller may be a wrapper of just this call, so the next one says more about its neighbours.
-    let mut in_function = named.clone();
-    in_function.function = named.function.as_ref().and_then(|all| all.split(CALLED_BY).take(2).last().map(Into::into));
-    (in_function.call, in_function.file, in_function.line) = (None, None, None);
-
-    // An interpreter has no functions.
-    let mut on_same_file = in_function.clone();
-    on_same_file.file = named.file.clone();
-
-    let mut on_any_file = in_function.clone();
-    on_any_file.function = None;
-    on_any_file.file = named.call.is_none_or(|call| call.is_on_disk()).then(|| "*".to_owned());
-
-    // Those that name nothing are invalid, and do not run.
-    let nearby = if in_function.function.is_some() { in_function } else { on_same_file };
-    vec![named, without_function, nearby, on_any_file]
 }

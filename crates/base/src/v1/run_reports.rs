@@ -236,7 +236,7 @@ pub mod failure {
 
     convert_struct!(FailureFile = inner::failure::FailureFile {
         engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario;
-        ; struck, host, cause
+        ; struck, host, cause, control, hunted, accepted
     });
 
     impl FailureFile {

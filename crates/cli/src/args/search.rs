@@ -111,6 +111,9 @@ pub(crate) struct HuntArgs {
     /// Write a file about each failure to this folder, for `replay`. Those that are already there do not end the hunt
     #[arg(long, value_name = "DIR")]
     pub failures: Option<PathBuf>,
+    /// Pass if all failures are already in that folder, and none has come back or become far more frequent
+    #[arg(long, requires = "failures")]
+    pub allow_known: bool,
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
@@ -148,17 +151,25 @@ pub(crate) struct CauseArgs {
     pub json: bool,
 }
 
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(crate) struct ReplayArgs {
     /// Failure files, scenarios, schedules, folders with them, or archives from `pack`
     #[arg(required = true, value_name = "FILE")]
     pub failures: Vec<PathBuf>,
-    /// Note in each file whether it still fails, so that a fixed failure is recognised if it comes back
+    /// Note in each file whether it still fails, so that a fixed failure is recognised if it comes back. If it does
+    /// fail, measure its control where that is missing, or with --search
     #[arg(long)]
     pub update: bool,
-    /// The number of other seeds that must pass before a failure counts as fixed [default: 200, or 20 for programs]
+    /// The number of other seeds to try [default: as many as decide, up to 10,000, or 1,000 for programs]
     #[arg(long, value_name = "SEEDS")]
     pub search: Option<u64>,
+    /// Note in each file that its failure is accepted for this reason. It then fails no hunt and no replay, unless it
+    /// becomes far more frequent
+    #[arg(long, value_name = "REASON", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub accept: Option<String>,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,

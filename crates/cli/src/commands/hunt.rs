@@ -1,12 +1,13 @@
 //! `hunt`: searches for a failure with many plans of faults, and shrinks it.
 
 mod budget;
+mod known;
 
 use crate::args::HuntArgs;
 use crate::shared::campaign::{self, Invocation, Part, Seen, Stops, Work, input};
 use crate::shared::catalog::Catalog;
+use crate::shared::control::Searcher;
 use crate::shared::doing::doing;
-use crate::shared::failures::{known, of_found, store};
 use crate::shared::open::{Opened, candidates};
 use crate::shared::output::{Failure, print, print_json, print_report, say, warn_once};
 use crate::shared::progress::deadline;
@@ -14,6 +15,7 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{Failing, Shrunk, as_json, show, write};
 use crate::shared::workers::{Workers, workers};
 use budget::{Budget, watch};
+use known::Known;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
@@ -28,7 +30,6 @@ use splitbrain_search::hunt::{
 };
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
-use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     let (opened, mut candidates) = candidates(catalog, &args.scenario)?;
@@ -53,20 +54,21 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
         print(&joined([&(command + &shards.unwrap_or_default()), ""]))?;
     }
 
-    let known = args.failures.as_ref().map(|folder| known(folder, scenario)).unwrap_or_default();
-    let is_late = &deadline(time);
-    let stop = Stop { at_first_failure: !args.all, known: &known, is_late, interrupted: interrupt::flag() };
+    let mut known = Known::read(args, scenario);
+    let (kinds, is_late) = (known.kinds(), &deadline(time));
+    let stop = Stop { at_first_failure: !args.all, known: &kinds, is_late, interrupted: interrupt::flag() };
     let search = Search { candidates: &candidates, is_guided: args.guide, servers, stop };
 
     let is_shard = session.is_shard();
     let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
-    let (folder, mut recorded) = (args.failures.as_deref().filter(|_| !is_shard), Vec::new());
-    let hunted = pool.install(|| match is_merge {
+    let mut hunted = pool.install(|| match is_merge {
         true => search.merge(journal),
         false => {
-            let mut show = watch(&opened, &known, journal.count(seeds), budget, quiet);
+            let mut show = watch(&opened, &kinds, journal.count(seeds), budget, quiet);
             search.run(seeds, journal, &mut |hunt| {
-                record(hunt, folder, &mut recorded);
+                if !is_shard {
+                    known.record(hunt);
+                }
                 show(hunt);
             })
         }
@@ -74,7 +76,8 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
 
     session.sync()?;
 
-    if session.is_shard() {
+    if is_shard {
+        hunted.filed = known.look_up(&hunted);
         // Another shard may find the expected violation, or make a bug act.
         let is_open = |verdict: &VerdictKind| matches!(verdict, VerdictKind::Unmet | VerdictKind::Vacuous);
         let verdict = Some(text::verdict(scenario, &hunted)).filter(|verdict| !is_open(verdict));
@@ -83,8 +86,9 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     if session.lacks_seeds() {
         return session.report_missing(Some(seen(scenario, &hunted)));
     }
-    record(&hunted, folder, &mut recorded);
-    report((&opened, &search), &hunted, recorded, args, &pool, quiet)?;
+    hunted.filed = known.settle(&hunted, opened.entry, Searcher { pool: &pool, quiet });
+    report((&opened, &search), &hunted, args, &pool, quiet)?;
+    known.check()?;
 
     if interrupt::is_set() {
         say("interrupted: the hunt is not complete");
@@ -92,17 +96,6 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
         return Ok(EXIT_CODE);
     }
     Ok(text::verdict(scenario, &hunted).exit_code())
-}
-
-/// For each failure, a line about its file.
-type Recorded = Vec<Result<Option<String>, Failure>>;
-
-/// Writes the files of the failures that are new. A hunt can end at any time.
-fn record(hunt: &Hunt, folder: Option<&Path>, recorded: &mut Recorded) {
-    let Some(folder) = folder else { return };
-    for found in &hunt.found[recorded.len()..] {
-        recorded.push(of_found(found).and_then(|file| file.map(|file| store(folder, &file)).transpose()));
-    }
 }
 
 fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry) -> Result<(), Failure> {
@@ -190,7 +183,6 @@ fn smallest(entry: &Entry, candidates: &[Candidate], found: &Found, quiet: bool)
 fn report(
     (opened, search): (&Opened, &Search),
     hunted: &Hunt,
-    recorded: Recorded,
     args: &HuntArgs,
     pool: &Workers,
     quiet: bool,
@@ -199,17 +191,22 @@ fn report(
     let examine = |found: &Found| Examined::of(entry, &*found.drawn, found.seed, None);
     let examined: Vec<Examined> = hunted.found.iter().map(examine).collect();
 
-    let is_new = |found: &Found| !search.stop.known.iter().any(|known| known.covers(&found.kind()));
-    let first = hunted.found.iter().position(is_new).unwrap_or(0);
-    let may_shrink = !args.all && !args.no_shrink && !interrupt::is_set();
+    let is_new = |found: &Found| !search.stop.known.iter().any(|known| known.accounts_for(&found.kind()));
+    let counting = || (0..hunted.found.len()).filter(|index| !hunted.is_allowed(*index));
+    let first = counting().find(|index| is_new(&hunted.found[*index])).or(counting().next());
+    let (first, may_shrink) =
+        (first.unwrap_or(0), first.is_some() && !args.all && !args.no_shrink && !interrupt::is_set());
     let found = hunted.found.get(first).filter(|found| may_shrink && found.reason != Reason::nondeterminism());
 
     let mut json = args.json.then(|| text::json(entry, scenario, candidates, (hunted, &examined)));
     if !args.json {
         print_report(&text::text(entry, scenario, candidates, (hunted, &examined), args.all, found.map(|_| first)))?;
     }
-    for line in recorded {
-        if args.json { line?.iter().for_each(|line| say(line)) } else { print(&joined(line?))? }
+    let lines = text::files(hunted);
+    if args.json {
+        lines.iter().for_each(|line| say(line))
+    } else {
+        print(&joined(lines))?
     }
 
     let mut written = Ok(());

@@ -45,7 +45,7 @@ pub(crate) fn run(catalog: &Catalog, args: &PackArgs) -> Result<u8, Failure> {
                 changes(Some(&recorded), &inputs)
             ));
         }
-        file.id = recorded.id;
+        (file.id, file.control, file.accepted) = (recorded.id, recorded.control, recorded.accepted);
     }
     prepare(&mut file, &mut inputs);
 

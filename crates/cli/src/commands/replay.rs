@@ -1,21 +1,27 @@
 //! `replay`: repeats recorded failures, and says of each that it still fails, that it is fixed, or that it cannot tell.
 
+mod judgement;
+
 use crate::args::ReplayArgs;
 use crate::shared::catalog::Catalog;
+use crate::shared::control::{Searcher, stored};
 use crate::shared::failures::write;
 use crate::shared::files::{in_folder, json_files};
 use crate::shared::host::{self, Differences};
 use crate::shared::open::{Opened, failing_seed, load, playable};
 use crate::shared::output::{Failure, print, print_bytes, print_json, say, warn_once};
+use crate::shared::workers::workers;
 use crate::shared::{executables, read, travel};
+use judgement::{Recorded, judge};
+use rayon::prelude::*;
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape::{QUOTE, joined};
+use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::find;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::{count, number};
-use splitbrain_scenario::{Finished, Problem, Scenario, VerdictKind, json_of};
-use splitbrain_search::replay::{Findings, Found, Stored};
+use splitbrain_scenario::{Finished, Problem, Scenario, ScenarioFile, VerdictKind, json_of};
+use splitbrain_search::replay::{PerMillion, Stored};
 use splitbrain_search::shrink::Reason;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -45,12 +51,41 @@ struct Replayed {
     differences: Vec<String>,
     /// That of the stored seed's run.
     digest: String,
+    /// The chance that the runs have missed the failure, if all have passed.
+    chance: Option<PerMillion>,
+    /// The value of `--search` that would decide.
+    budget: Option<u64>,
+    /// The command for a failing run that has another scenario than the stored one.
+    repeat: Option<String>,
+    /// Why a user has accepted the failure.
+    accepted: Option<String>,
 }
 
 impl Replayed {
+    fn of_run(run: &Finished, check: Option<String>) -> Replayed {
+        Replayed {
+            answer: Answer::CannotTell,
+            state: "cannot tell",
+            check,
+            details: String::new(),
+            runs: 1,
+            differences: Vec::new(),
+            digest: run.summary.digest.clone(),
+            chance: None,
+            budget: None,
+            repeat: None,
+            accepted: None,
+        }
+    }
+
+    /// Returns the answer as far as the exit code is concerned.
+    fn weight(&self) -> Answer {
+        if self.accepted.is_some() && self.state != "fails differently" { Answer::Fixed } else { self.answer }
+    }
+
     fn compare(&mut self, Differences { of_programs, of_machine }: Differences, is_same_run: bool) {
         // Only another host can have taken the failure away.
-        if self.answer == Answer::Fixed && of_programs.is_empty() {
+        if self.answer != Answer::StillFails && of_programs.is_empty() {
             (self.answer, self.state) = (Answer::CannotTell, "cannot tell");
             self.details.insert_str(0, "no program has changed, but the recorded run cannot be repeated here; ");
         }
@@ -62,27 +97,35 @@ impl Replayed {
         }
     }
 
-    fn line(&self, path: &Path) -> String {
+    fn lines(&self, path: &Path) -> Vec<String> {
         let Replayed { state, details, .. } = self;
         let is_violated = self.answer == Answer::StillFails && self.check.as_deref() != Some("stalled");
         let verb = if is_violated { " was violated" } else { "" };
         let check = self.check.as_ref().map_or(String::new(), |check| format!(": {check}{verb}"));
         let is_fixed = self.answer == Answer::Fixed && self.check.is_some();
-        format!("{}: {}{state}{check} ({details})", path.display(), if is_fixed { "fixed, " } else { "" })
+        let fixed = if is_fixed { "fixed, " } else { "" };
+
+        let mut lines = vec![format!("{}: {fixed}{state}{check} ({details})", path.display())];
+        lines.extend(self.accepted.iter().map(|reason| format!("  accepted {reason}")));
+        lines.extend(self.repeat.iter().map(|command| format!("  repeat   {command}")));
+        lines
     }
 
     fn json(&self, path: &Path) -> Value {
-        let Replayed { answer, state, check, details, runs, differences, digest } = self;
+        let Replayed { answer, state, check, details, runs, differences, digest, .. } = self;
         let (fails, answer) =
             (*answer == Answer::StillFails, ["fixed", "cannot tell", "still fails"][*answer as usize]);
         json!({
             "file": path.display().to_string(), "check": check, "answer": answer, "fails": fails, "state": state,
             "details": details, "runs": runs, "differences": differences, "digest": digest,
+            "chance_of_miss": self.chance.map(|chance| f64::from(chance.0) / 1e6), "search": self.budget,
+            "repeat": self.repeat, "accepted": self.accepted,
         })
     }
 }
 
-pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u8, Failure> {
+    let searcher = Searcher { pool: &workers(args.jobs)?, quiet };
     let mut paths = Vec::new();
     for path in &args.failures {
         paths.extend(if catalog.stored(path).is_some() {
@@ -97,20 +140,20 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
     let (mut worst, mut results) = (Answer::Fixed, Vec::new());
     for path in paths {
         let replayed = match catalog.stored(&path) {
-            Some(moved) => replay(catalog, &path, &moved.text, args.update, args.search)?,
+            Some(moved) => replay(catalog, &path, &moved.text, args, searcher)?,
             None if travel::needs_own_process(&path) => {
-                let (answer, result) = in_own_process(&path, args)?;
+                let (answer, result) = in_own_process(&path, args, quiet)?;
                 worst = worst.max(answer);
                 results.extend(result);
                 continue;
             }
             None => {
                 let text = catalog.text(&path).map_or_else(|| text_of(&path), |text| Ok(text.to_owned()))?;
-                replay(catalog, &path, &text, args.update, args.search)?
+                replay(catalog, &path, &text, args, searcher)?
             }
         };
-        worst = worst.max(replayed.answer);
-        if args.json { results.push(replayed.json(&path)) } else { print(&joined([replayed.line(&path)]))? }
+        worst = worst.max(replayed.weight());
+        if args.json { results.push(replayed.json(&path)) } else { print(&joined(replayed.lines(&path)))? }
     }
     if args.json {
         print_json(&results.into())?;
@@ -132,9 +175,11 @@ fn failures_in(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 }
 
 /// Repeats a failure for which a process must move. Returns the answer, and with `--json` the result.
-fn in_own_process(path: &Path, args: &ReplayArgs) -> Result<(Answer, Vec<Value>), Failure> {
+fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer, Vec<Value>), Failure> {
     let mut child = Command::new(std::env::current_exe().unwrap_or_default());
     child.arg("replay").args(args.json.then_some("--json")).args(args.update.then_some("--update"));
+    child.args(quiet.then_some("--quiet")).args(args.jobs.map(|jobs| format!("--jobs={jobs}")));
+    child.args(args.accept.as_ref().map(|reason| format!("--accept={reason}")));
     child.args(args.search.map(|seeds| format!("--search={seeds}"))).arg("--").arg(path).stderr(Stdio::inherit());
     let ended =
         child.output().map_err(|error| Failure::Internal(format!("splitbrain cannot start itself: {error}")))?;
@@ -152,10 +197,10 @@ fn in_own_process(path: &Path, args: &ReplayArgs) -> Result<(Answer, Vec<Value>)
 }
 
 /// Repeats all failures in a folder, and prints the results: to standard error if standard output is for data.
-pub(crate) fn replay_all(catalog: &Catalog, folder: &Path, is_data: bool) -> Result<(), Failure> {
+pub(crate) fn replay_all(catalog: &Catalog, folder: &Path, is_data: bool, searcher: Searcher) -> Result<(), Failure> {
     let mut lines = Vec::new();
     for path in in_folder(folder).unwrap_or_default() {
-        lines.push(replay(catalog, &path, &text_of(&path)?, false, None)?.line(&path));
+        lines.extend(replay(catalog, &path, &text_of(&path)?, &ReplayArgs::default(), searcher)?.lines(&path));
     }
     match is_data {
         true => lines.iter().for_each(|line| say(line)),
@@ -169,39 +214,81 @@ fn text_of(path: &Path) -> Result<String, Failure> {
     read::text(path).map_err(|why| Failure::Bad(format!("{}: {why}", path.display())))
 }
 
-fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool, seeds: Option<u64>) -> Result<Replayed, Failure> {
+fn replay(
+    catalog: &Catalog,
+    path: &Path,
+    text: &str,
+    args: &ReplayArgs,
+    searcher: Searcher,
+) -> Result<Replayed, Failure> {
     let name = path.display().to_string();
+    let refuse_to_accept = |what: &str| match args.accept {
+        Some(_) => Err(Failure::Bad(format!("--accept: {name} is {what}, expected a file from `--failures`"))),
+        None => Ok(()),
+    };
     if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
+        refuse_to_accept("a scenario")?;
         let opened = open(catalog, Scenario::parse_with_recovery(text, &name, &[])?)?;
-        if update {
+        if args.update {
             warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));
         }
-        return replay_scenario(&opened, seeds);
+        if args.search.is_some() && opened.scenario.file.schedule.is_some() {
+            warn_once(format!("{name} is a schedule, which has no other seeds, so --search does not apply"));
+        }
+        return replay_scenario(&opened, args.search, searcher);
     }
 
-    let mut file: FailureFile = json_of(text).map_err(|error| {
+    let recorded: FailureFile = json_of(text).map_err(|error| {
         let why = Problem::in_json(&error);
         Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
     })?;
+    let opened = open(catalog, Scenario::parse(text, &name, &[])?)?;
 
     // Other seeds could need files that an archive lacks, and its programs cannot have been fixed.
-    let is_packed = file.host.as_ref().is_some_and(|record| record.is_packed);
-    if is_packed && (update || seeds.is_some()) {
-        warn_once(format!("{name} is a packed failure, so --update and --search do not apply"));
+    if recorded.host.as_ref().is_some_and(|record| record.is_packed) {
+        refuse_to_accept("a packed failure")?;
+        if args.update || args.search.is_some() {
+            warn_once(format!("{name} is a packed failure, so --update and --search do not apply"));
+        }
+        return Ok(replay_failure(&opened, &recorded, Some(0), searcher));
     }
-    let (update, seeds) = if is_packed { (false, Some(0)) } else { (update, seeds) };
-    let replayed = replay_failure(&open(catalog, Scenario::parse(text, &name, &[])?)?, &file, seeds);
 
-    let fixed = match replayed.answer {
-        Answer::Fixed => Some(file.fixed.clone().unwrap_or_else(|| ENGINE.to_owned())),
-        Answer::CannotTell => file.fixed.clone(),
-        Answer::StillFails => None,
-    };
-    if update && fixed != file.fixed {
-        file.fixed = fixed;
+    let mut replayed = replay_failure(&opened, &recorded, args.search, searcher);
+    let file = updated(&opened, recorded.clone(), &mut replayed, args, searcher);
+    if file != recorded {
         write(path.to_owned(), &file)?;
     }
     Ok(replayed)
+}
+
+/// Applies `--update` and `--accept`.
+fn updated(
+    opened: &Opened,
+    mut file: FailureFile,
+    replayed: &mut Replayed,
+    args: &ReplayArgs,
+    searcher: Searcher,
+) -> FailureFile {
+    match replayed.answer {
+        Answer::Fixed if args.update => _ = file.fixed.get_or_insert_with(|| ENGINE.to_owned()),
+        Answer::StillFails if args.update => file.fixed = None,
+        Answer::Fixed | Answer::CannotTell | Answer::StillFails => {}
+    }
+    if let Some(reason) = &args.accept {
+        // Today's rates are accepted too. The next hunt notes its own.
+        (file.accepted, file.hunted, replayed.accepted) = (Some(reason.clone()), None, Some(reason.clone()));
+    }
+
+    let is_broken = replayed.answer == Answer::StillFails && replayed.state != "fails differently";
+    let wants_control = args.accept.is_some() || args.update && (file.control.is_none() || args.search.is_some());
+    if is_broken
+        && wants_control
+        && let Some(control) = searcher.control(opened.entry, &file, args.search)
+    {
+        replayed.details += &format!("; its control now fails in {}", control.rate);
+        file.control = Some(control);
+    }
+    file
 }
 
 fn open<'e>(catalog: &Catalog<'e>, scenario: Scenario) -> Result<Opened<'e>, Failure> {
@@ -214,7 +301,7 @@ fn open<'e>(catalog: &Catalog<'e>, scenario: Scenario) -> Result<Opened<'e>, Fai
     Ok(Opened { entry, scenario: ready.scenario().clone(), ready, swarm: None })
 }
 
-fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Replayed {
+fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>, searcher: Searcher) -> Replayed {
     let mut finished = host::run(&*opened.ready, file.seed.0);
     let place = match file.differs(&finished.recording.take().unwrap_or_default()) {
         // A later version can add facts for its checks to the trace. The digest leaves them out.
@@ -225,9 +312,10 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Re
         None => "the run is the same".to_owned(),
     };
 
-    let stored = Stored { seed: file.seed.0, check: &file.check, struck: file.struck.as_deref() };
+    let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
     let recorded = Recorded { evidence: &file.evidence, place };
-    let mut replayed = judge(opened, &stored, &finished, seeds, Some(recorded));
+    let mut replayed = judge(searcher, &stored(file, &*opened.ready, load), &finished, seeds, Some(recorded));
+    replayed.accepted.clone_from(&file.accepted);
     if replayed.state == "still fails" && file.fixed.is_some() {
         replayed.state = "fails again";
     }
@@ -248,94 +336,48 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Re
 }
 
 /// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
-fn replay_scenario(opened: &Opened, seeds: Option<u64>) -> Result<Replayed, Failure> {
+fn replay_scenario(opened: &Opened, seeds: Option<u64>, searcher: Searcher) -> Result<Replayed, Failure> {
+    let (ready, file) = (&*opened.ready, &opened.scenario.file);
     let seed = failing_seed(opened, None).unwrap_or_default();
-    let finished = opened.ready.run(seed, false);
+    let finished = ready.run(seed, false);
     playable(&opened.scenario, &finished)?;
 
-    let expect = &opened.scenario.file.expect;
-    if let Some(check) = expect.violates.as_deref().or(expect.stalls.as_ref().map(|_| "stalled")) {
-        return Ok(judge(opened, &Stored { seed, check, struck: None }, &finished, seeds, None));
+    if let Some(check) = file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled")) {
+        let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
+        let stored = Stored { ready, load, seed, check, struck: None, control: None };
+        return Ok(judge(searcher, &stored, &finished, seeds, None));
     }
 
-    let (check, evidence) = Reason::of(&finished.summary, expect).map(|(reason, why)| (reason.check, why)).unzip();
-    let (answer, state) = match finished.verdict.kind {
+    // It names no failure, so any counts.
+    let first = outcome(&finished, file);
+    let others = seeds.filter(|_| file.schedule.is_none() && first.answer != Answer::StillFails).unwrap_or(0);
+    let news = |step: u64| {
+        let seed = seed.wrapping_add(step + 1);
+        let run = ready.run(seed, false);
+        let other = Some(outcome(&run, file)).filter(|it| it.answer == Answer::StillFails)?;
+        let details = format!("{}; seed {seed} shows it", other.details);
+        Some(Replayed { details, runs: step + 2, digest: first.digest.clone(), ..other })
+    };
+    let failing = searcher.pool.install(|| (0..others).into_par_iter().find_map_first(news));
+    Ok(failing.unwrap_or_else(|| match others {
+        0 => first,
+        _ => {
+            let details = format!("{}; no failure in {}", first.details, count(others, "other seed"));
+            Replayed { details, runs: others + 1, ..first }
+        }
+    }))
+}
+
+/// Judges one run of a scenario that expects no failure.
+fn outcome(run: &Finished, file: &ScenarioFile) -> Replayed {
+    let (check, evidence) = Reason::of(&run.summary, &file.expect).map(|(reason, why)| (reason.check, why)).unzip();
+    let (answer, state) = match run.verdict.kind {
         _ if check.is_some() => (Answer::StillFails, "fails"),
         VerdictKind::Pass => (Answer::Fixed, "does not fail"),
         VerdictKind::Vacuous => (Answer::CannotTell, "cannot tell"),
         VerdictKind::Undecided => (Answer::CannotTell, "is undecided"),
         _ => (Answer::StillFails, "misses an expectation"),
     };
-    let details = evidence.or(finished.verdict.reasons.first().cloned());
-    Ok(Replayed {
-        answer,
-        state,
-        check,
-        details: details.unwrap_or_else(|| "all checks hold".to_owned()),
-        runs: 1,
-        differences: Vec::new(),
-        digest: finished.summary.digest,
-    })
-}
-
-/// What a failure file knows about its run.
-struct Recorded<'a> {
-    evidence: &'a str,
-    /// Where the present run parts from it.
-    place: String,
-}
-
-/// Searches around the run of a stored failure, unless it shows that.
-fn judge(opened: &Opened, stored: &Stored, run: &Finished, seeds: Option<u64>, recorded: Option<Recorded>) -> Replayed {
-    let seeds = match opened.scenario.file.schedule {
-        Some(_) => 0,
-        None => seeds.unwrap_or(opened.ready.kind().replay_seeds),
-    };
-    let findings =
-        stored.search(&*opened.ready, &run.summary, seeds, &|file| load(opened.entry, &opened.scenario, file));
-
-    let mut news = None;
-    let (answer, state, why) = match (&findings.failure, findings.doubt()) {
-        (Some(found), _) if found.reason.check != stored.check => {
-            let why = format!("{}: {}", found.reason.check, found.evidence);
-            (Answer::StillFails, "fails differently", vec![why, in_run(found, stored)])
-        }
-        (Some(found), _) => {
-            // One check can fail for many reasons.
-            let headline = |evidence: &str| evidence.split(QUOTE).next().unwrap_or_default().to_owned();
-            let is_new = recorded.as_ref().is_some_and(|it| headline(it.evidence) != headline(&found.evidence));
-            news = is_new.then(|| format!("now {}", headline(&found.evidence)));
-
-            let evidence = if recorded.is_none() { found.evidence.clone() } else { String::new() };
-            (Answer::StillFails, "still fails", vec![evidence, in_run(found, stored)])
-        }
-        (None, Some(doubt)) => (Answer::CannotTell, "cannot tell", vec![doubt, effort(&findings)]),
-        (None, None) => (Answer::Fixed, "no longer fails", vec![effort(&findings)]),
-    };
-
-    let place = recorded.map(|recorded| recorded.place);
-    let details: Vec<String> = why.into_iter().chain(place).chain(news).filter(|part| !part.is_empty()).collect();
-    Replayed {
-        answer,
-        state,
-        check: Some(stored.check.to_owned()),
-        details: details.join("; "),
-        runs: findings.runs,
-        differences: Vec::new(),
-        digest: run.summary.digest.clone(),
-    }
-}
-
-/// Says which run has failed, unless it is the stored one.
-fn in_run(found: &Found, stored: &Stored) -> String {
-    match &found.failpoint {
-        Some(failpoint) => format!("it shows with {failpoint}"),
-        None if found.seed == stored.seed => String::new(),
-        None => format!("seed {} shows it now", found.seed),
-    }
-}
-
-fn effort(findings: &Findings) -> String {
-    let moved = (findings.moved > 0).then(|| format!(", {} of them with a failpoint at another call", findings.moved));
-    format!("no failure in {}{}", count(findings.runs, "run"), moved.unwrap_or_default())
+    let details = evidence.or(run.verdict.reasons.first().cloned()).unwrap_or_else(|| "all checks hold".to_owned());
+    Replayed { answer, state, details, ..Replayed::of_run(run, check) }
 }

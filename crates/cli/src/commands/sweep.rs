@@ -5,6 +5,7 @@ use crate::commands::replay::replay_all;
 use crate::shared::baseline::{with_baseline, without_faults};
 use crate::shared::campaign::{self, Invocation, Seen, Session};
 use crate::shared::catalog::Catalog;
+use crate::shared::control::Searcher;
 use crate::shared::failures::Provisional;
 use crate::shared::open::{Opened, open};
 use crate::shared::output::{Failure, print, print_data, print_report, reader_has_gone};
@@ -62,7 +63,8 @@ fn report_all(
     quiet: bool,
 ) -> Result<u8, Failure> {
     if let Some(folder) = args.failures.as_deref().filter(|folder| folder.is_dir()) {
-        replay_all(catalog, folder, args.json || args.per_seed.is_some())?;
+        let searcher = Searcher { pool: &workers(args.jobs)?, quiet };
+        replay_all(catalog, folder, args.json || args.per_seed.is_some(), searcher)?;
     }
     if args.per_seed == Some(PerSeed::Csv) {
         print_data(&measured::csv_head(all.first().map_or(&[], |first| first.set)))?;
@@ -280,7 +282,7 @@ fn after(
     let groups = report.failures.iter().filter(|_| !interrupt::is_set());
     let seeds: Vec<u64> = groups.filter_map(|group: &Group| group.shortest.parse().ok()).collect();
     if let Some(folder) = &args.failures {
-        let lines = files.replace(folder, opened, &seeds)?;
+        let lines = files.replace(folder, opened, &seeds, Searcher { pool: &workers(args.jobs)?, quiet })?;
         if !args.json && args.per_seed.is_none() {
             print(&joined(lines))?;
         }

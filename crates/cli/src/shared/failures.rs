@@ -1,5 +1,6 @@
 //! Records failures in the files of a folder.
 
+use crate::shared::control::Searcher;
 use crate::shared::export::resolved;
 use crate::shared::files::in_folder;
 use crate::shared::open::Opened;
@@ -11,7 +12,7 @@ use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
-use splitbrain_search::hunt::{FailureKind, Found};
+use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -25,14 +26,13 @@ fn files(folder: &Path) -> impl Iterator<Item = (PathBuf, FailureFile)> {
     paths.filter_map(|path| json_of(&read::text(&path).ok()?).ok().map(|file| (path, file)))
 }
 
-fn kind_of(file: &FailureFile) -> FailureKind {
+pub(crate) fn kind_of(file: &FailureFile) -> FailureKind {
     FailureKind { reason: Reason::new(&file.check, &file.evidence), cause: file.cause.clone() }
 }
 
 /// Returns the failures of a scenario that a folder has, and that are not marked as fixed.
-pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<FailureKind> {
-    let open = files(folder).filter(|(_, file)| file.id == scenario.id && file.fixed.is_none());
-    open.map(|(_, file)| kind_of(&file)).collect()
+pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<(PathBuf, FailureFile)> {
+    files(folder).filter(|(_, file)| file.id == scenario.id && file.fixed.is_none()).collect()
 }
 
 /// Repeats a seed, and describes its failure if it has one.
@@ -90,9 +90,10 @@ fn describe(
     Ok(file)
 }
 
-/// Returns the file of a folder that is about the same kind of failure.
+/// Returns the file of a folder that is about the same bug. One that is still open comes first.
 fn alike(folder: &Path, file: &FailureFile) -> Option<(PathBuf, FailureFile)> {
-    files(folder).find(|(_, known)| known.id == file.id && kind_of(known).covers(&kind_of(file)))
+    let all = files(folder).filter(|(_, known)| known.id == file.id && kind_of(known).accounts_for(&kind_of(file)));
+    all.min_by_key(|(_, known)| known.fixed.is_some())
 }
 
 /// The branches of a hunt share their seed, so different failures can have the same name.
@@ -102,19 +103,24 @@ fn free_path(folder: &Path, name: &str) -> PathBuf {
     paths.find(|path| !path.exists()).expect("the numbers do not end")
 }
 
-/// Notes a failure in a folder: writes its file, unless there is one about the same kind. Returns a line about it.
-pub(crate) fn store(folder: &Path, file: &FailureFile) -> Result<String, Failure> {
+/// Notes a failure in a folder: writes its file, unless there is one about the same bug.
+pub(crate) fn store(folder: &Path, file: &FailureFile) -> Result<(Filed, FailureFile), Failure> {
     let Some((path, mut known)) = alike(folder, file) else {
         let path = free_path(folder, &file.name());
         write(path.clone(), file)?;
-        return Ok(format!("new        {}", path.display()));
+        return Ok((Filed::new(path, Standing::New), file.clone()));
     };
 
     if known.fixed.take().is_none() {
-        return Ok(format!("ongoing    {}", path.display()));
+        return Ok((of_known(path, &known), known));
     }
     write(path.clone(), &known)?;
-    Ok(format!("regressed  {}", path.display()))
+    Ok((Filed::new(path, Standing::Regressed), known))
+}
+
+pub(crate) fn of_known(path: PathBuf, file: &FailureFile) -> Filed {
+    let standing = if file.accepted.is_some() { Standing::Accepted } else { Standing::Ongoing };
+    Filed { remark: file.accepted.clone(), ..Filed::new(path, standing) }
 }
 
 /// The files of the first seeds that fail in a sweep. At its end, those of the shortest runs replace them.
@@ -139,13 +145,24 @@ impl Provisional {
     }
 
     /// Records these seeds instead, unless there is an interrupt. Returns a line about each file.
-    pub fn replace(self, folder: &Path, opened: &Opened, seeds: &[u64]) -> Result<Vec<String>, Failure> {
+    pub fn replace(
+        self,
+        folder: &Path,
+        opened: &Opened,
+        seeds: &[u64],
+        searcher: Searcher,
+    ) -> Result<Vec<String>, Failure> {
         let files = seeds.iter().map(|seed| of_seed(opened, *seed)).collect::<Result<Vec<_>, _>>()?;
         if interrupt::is_set() {
-            return Ok(self.paths.iter().map(|path| format!("new        {}", path.display())).collect());
+            return Ok(self.paths.into_iter().map(|path| Filed::new(path, Standing::New).to_string()).collect());
         }
 
         self.paths.iter().for_each(|path| _ = std::fs::remove_file(path));
-        files.iter().flatten().map(|file| store(folder, file)).collect()
+        let stored = files.iter().flatten().map(|file| store(folder, file)).collect::<Result<Vec<_>, _>>()?;
+        for (filed, file) in stored.iter().filter(|(filed, _)| filed.standing == Standing::New) {
+            let control = searcher.control(opened.entry, file, None);
+            write(filed.path.clone(), &FailureFile { control, ..file.clone() })?;
+        }
+        Ok(stored.iter().map(|(filed, _)| filed.to_string()).collect())
     }
 }

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 
 /// The options that change where and how quickly a file is written, but not its content.
 const WITH_VALUE: &[&str] = &["--out", "-o", "--failures", "--jobs", "-j", "-qj"];
-const FLAGS: &[&str] = &["--quiet", "-q", "--json"];
+const FLAGS: &[&str] = &["--quiet", "-q", "--json", "--allow-known"];
 
 struct Maker {
     version: &'static str,

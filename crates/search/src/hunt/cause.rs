@@ -6,6 +6,18 @@ use splitbrain_core::node::failpoints::FailpointAction;
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use std::fmt;
 
+/// The checks that report a lost write. Which of them sees it depends on whether a client reads before the end.
+const OF_LOST_WRITES: [&str; 8] = [
+    "writes-survive",
+    "commits-survive",
+    "linearizable",
+    "replicas-agree",
+    "set",
+    "queue",
+    "counter",
+    "eventual-counter",
+];
+
 /// What a failure of servers needs, as far as a hunt can tell without shrinking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
@@ -14,6 +26,9 @@ pub struct Cause {
     /// The function or the file of its failpoint, if the same fault at another place has passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) site: Option<String>,
+    /// Whether several nodes, and all that there are, restart at once. A team may accept a loss that needs that.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) restarts_all: bool,
 }
 
 /// Each of these can do all that the ones before it can.
@@ -47,7 +62,7 @@ impl Severity {
 impl Cause {
     /// Returns whether a bug with this cause could have made the other failure too.
     fn explains(&self, other: &Cause) -> bool {
-        self.site == other.site && self.fault <= other.fault
+        self.site == other.site && self.fault <= other.fault && self.restarts_all <= other.restarts_all
     }
 }
 
@@ -59,6 +74,9 @@ impl fmt::Display for Cause {
             Severity::PowerFailure => "the run has a power failure",
             Severity::DiskError => "the run has a failing call or disk",
         })?;
+        if self.restarts_all {
+            f.write_str("; all nodes restart at once")?;
+        }
         self.site.iter().try_for_each(|site| write!(f, "; it needs the fault at {site}"))
     }
 }
@@ -79,6 +97,17 @@ impl FailureKind {
         self.reason == other.reason && causes.is_none_or(|(own, other)| own.explains(other))
     }
 
+    /// Returns whether another failure is of this kind, or the same loss as seen by another check.
+    pub fn accounts_for(&self, other: &FailureKind) -> bool {
+        let is_loss = |kind: &FailureKind| OF_LOST_WRITES.contains(&kind.reason.check.as_str());
+        // Without a restart, these checks report stale reads and the like.
+        let is_same_loss = |(own, other): (&Cause, &Cause)| own.fault > Severity::Delay && own.explains(other);
+        self.covers(other)
+            || is_loss(self)
+                && is_loss(other)
+                && self.cause.as_ref().zip(other.cause.as_ref()).is_some_and(is_same_loss)
+    }
+
     /// Returns the index of another failure whose bug could explain this one too. Only a fix can tell, so both stay.
     pub fn explanation_of(index: usize, all: &[FailureKind]) -> Option<usize> {
         let cause = all[index].cause.as_ref()?;
@@ -96,7 +125,7 @@ mod tests {
     fn a_failure_points_to_a_later_one_with_a_milder_fault_or_to_an_earlier_one_with_its_cause() {
         let kind = |(check, fault, site): (&str, _, Option<&str>)| FailureKind {
             reason: Reason { check: check.to_owned(), form: String::new() },
-            cause: Some(Cause { fault, site: site.map(str::to_owned) }),
+            cause: Some(Cause { fault, site: site.map(str::to_owned), restarts_all: false }),
         };
         let all = [
             ("a", Severity::PowerFailure, None),
@@ -108,6 +137,24 @@ mod tests {
         .map(kind);
         let explanations = [0, 1, 2, 3, 4].map(|index| FailureKind::explanation_of(index, &all));
         assert_eq!(explanations, [Some(2), None, None, Some(2), Some(1)]);
+    }
+
+    #[test]
+    fn a_known_loss_accounts_for_other_checks_but_for_no_milder_fault() {
+        let kind = |check: &str, fault, restarts_all| FailureKind {
+            reason: Reason { check: check.to_owned(), form: String::new() },
+            cause: Some(Cause { fault, site: None, restarts_all }),
+        };
+        let on_all = kind("writes-survive", Severity::PowerFailure, true);
+        let on_one = kind("linearizable", Severity::PowerFailure, false);
+        assert!(
+            on_all.accounts_for(&kind("linearizable", Severity::PowerFailure, true)) && on_one.accounts_for(&on_all)
+        );
+
+        assert!(!on_all.accounts_for(&on_one));
+        assert!(!on_all.accounts_for(&kind("writes-survive", Severity::Kill, true)));
+        assert!(!on_all.accounts_for(&kind("values-intact", Severity::PowerFailure, true)));
+        assert!(!kind("linearizable", Severity::Delay, false).accounts_for(&on_all));
     }
 
     #[test]

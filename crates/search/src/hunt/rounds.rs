@@ -32,7 +32,8 @@ impl Stop<'_> {
     }
 
     pub(super) fn follows(&self, record: &Record<RunResult>) -> bool {
-        self.at_first_failure && kind_of(record).is_some_and(|kind| !self.known.iter().any(|known| known.covers(&kind)))
+        self.at_first_failure
+            && kind_of(record).is_some_and(|kind| !self.known.iter().any(|known| known.accounts_for(&kind)))
     }
 }
 

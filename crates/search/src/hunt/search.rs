@@ -5,7 +5,7 @@ use super::plans::Plans;
 use super::rounds::{Rounds, Stop};
 use super::servers::Servers;
 use super::strategy::Strategy;
-use super::{Candidate, Hunt};
+use super::{Candidate, Found, Hunt};
 use rayon::prelude::*;
 use splitbrain_results::{Journal, Shard};
 use splitbrain_scenario::SeedRange;
@@ -54,10 +54,11 @@ impl Search<'_> {
         }
     }
 
-    /// Finds out which features have never acted, unless runs are missing or there is a failure to report instead.
+    /// Finds out which features have never acted, unless runs are missing or there is a new failure to report.
     fn conclude(&self, mut hunt: Hunt<'static>, strategy: &dyn Strategy, is_whole: bool) -> Hunt<'static> {
         strategy.conclude(&mut hunt);
-        if is_whole && hunt.found.is_empty() && !self.stop.interrupted.load(Relaxed) {
+        let is_known = |found: &Found| self.stop.known.iter().any(|known| known.accounts_for(&found.kind()));
+        if is_whole && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
             let swarms = swarms(self.candidates);
             hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
         }

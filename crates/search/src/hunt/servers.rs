@@ -49,7 +49,9 @@ use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 use steps::{Form, Step};
 
+pub(crate) use calls::Calls;
 pub(super) use coverage::Coverage;
+pub(crate) use coverage::Name;
 pub(super) use mutation::Mutation;
 
 /// The unit of all times that the hunt draws, so that commands and files stay readable.

@@ -63,7 +63,8 @@ pub fn watch<'a>(
         }
 
         for found in &hunt.found[std::mem::replace(&mut named, hunt.found.len())..] {
-            let verb = if known.iter().any(|known| known.covers(&found.kind())) { "found again" } else { "found" };
+            let verb =
+                if known.iter().any(|known| known.accounts_for(&found.kind())) { "found again" } else { "found" };
             let evidence = in_one_line(&found.evidence);
             progress.hidden(|| {
                 say(&format!("{verb} after {}: {}: {evidence}", count(found.after, "seed"), found.reason.check))

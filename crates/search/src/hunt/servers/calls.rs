@@ -58,7 +58,12 @@ pub struct Calls<'a> {
 }
 
 impl<'a> Calls<'a> {
-    pub fn of(job: &Job, drawn: &dyn Runnable, Observations { requests, places, .. }: &'a Observations) -> Self {
+    /// Takes a run that no hunt has chosen.
+    pub fn of_run(drawn: &dyn Runnable, observations: &'a Observations) -> Self {
+        Self::of(&Job::default(), drawn, observations)
+    }
+
+    pub(super) fn of(job: &Job, drawn: &dyn Runnable, Observations { requests, places, .. }: &'a Observations) -> Self {
         let mut operations = Vec::from_iter(requests.rows.iter().map(|request| (request.arrival, request.kind)));
         operations.compact_sort();
 

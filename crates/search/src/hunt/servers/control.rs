@@ -2,24 +2,29 @@
 
 use super::branch::Strike;
 use super::calls::Calls;
+use super::coverage::InjectionPoint;
 use super::faults::KEEPS_NOTHING;
 use super::mutation::{Mutation, start_of};
 use super::{MILLISECOND, in_millis};
 use crate::hunt::cause::{Cause, Severity};
 use crate::hunt::job::Job;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::failpoints::{FailpointAction, Observed, Side};
+use splitbrain_core::node::failpoints::{FailpointAction, Observed, ObservedCall, Side};
 use splitbrain_core::node::places::{CallKind, Place};
-use splitbrain_engine::faults::declared::{Failpoint, Fault, Kill, Kind, Length};
+use splitbrain_engine::faults::declared::{Failpoint, Fault, Kill, Kind, Length, Target, Unsynced};
 use splitbrain_engine::observe::summary::Summary;
+use splitbrain_scenario::ScenarioFile;
 
 /// If it can, the control strikes this long before the branch, so that the work at its place has not begun.
 const DISTANCE: Nanos = Nanos::from_millis(50);
 
+/// A bug that loses only some writes lets one control pass by luck, so there are several.
+const PACKETS: usize = 4;
+
 /// `passes` runs a job, and returns whether it passes.
 pub fn cause_of(
     job: &Job,
-    (faults, summary): (&[Fault], &Summary),
+    (ScenarioFile { faults, nodes, .. }, summary): (&ScenarioFile, &Summary),
     (calls, observed): (&Calls, &Observed),
     passes: impl Fn(&Job) -> bool,
 ) -> Cause {
@@ -30,25 +35,41 @@ pub fn cause_of(
         if without_own_failpoint(job).is_some_and(|control| !passes(&control)) {
             return false;
         }
+        let packets = earlier_packets(calls, observed, &strike.call);
+        let passes_at = |job: &Job, packet: &InjectionPoint, loses_all| {
+            control(job, packet, loses_all).is_some_and(|control| passes(&control))
+        };
+
         // No other call can fail in the same way.
         if is_error {
-            return power_failure_instead(job, calls, observed).is_none_or(|control| passes(&control));
+            return power_failure_instead(job).is_none_or(|job| packets.iter().all(|it| passes_at(&job, it, true)));
         }
 
-        // A power failure that spares some changes can pass by luck.
-        let losses: &[bool] = if strike.action.is_power_failure() { &[true, false] } else { &[false] };
-        let has_passed =
-            |loses_all: &bool| control(job, calls, observed, *loses_all).is_some_and(|control| passes(&control));
-        losses.iter().all(has_passed)
+        // A power failure that spares some changes can pass by luck too.
+        let own = job.mutation.iter().flat_map(|mutation| &mutation.faults[mutation.inherited..]);
+        let cuts_power = own.map(Severity::of).any(|fault| fault == Severity::PowerFailure);
+        packets.iter().all(|packet| passes_at(job, packet, true))
+            && packets.first().is_some_and(|packet| !cuts_power || passes_at(job, packet, false))
     });
 
     let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
     let counts = |fault: &Severity| needs_place || !is_error || *fault != Severity::DiskError;
-    let mut fault = effective.map(|(fault, _)| Severity::of(fault)).filter(counts).max().unwrap_or(Severity::Delay);
+    let mut fault =
+        effective.clone().map(|(fault, _)| Severity::of(fault)).filter(counts).max().unwrap_or(Severity::Delay);
     if fault == Severity::PowerFailure && with_kills(job, faults).is_some_and(|control| !passes(&control)) {
         fault = Severity::Kill;
     }
-    Cause { fault, site: own.filter(|_| needs_place).map(|strike| site_of(&strike.call.place)) }
+    let restarts_all = *nodes > 1 && effective.clone().any(|(fault, _)| restarts_all(fault, *nodes));
+    Cause { fault, site: own.filter(|_| needs_place).map(|strike| site_of(&strike.call.place)), restarts_all }
+}
+
+fn restarts_all(fault: &Fault, nodes: u32) -> bool {
+    match (&fault.kind, fault.target) {
+        (Kind::Failpoint(failpoint), _) => failpoint.does == FailpointAction::CrashAll,
+        (Kind::Kill(_) | Kind::Stop(_) | Kind::Crash(_), Some(Target::All)) => true,
+        (Kind::Kill(_) | Kind::Stop(_) | Kind::Crash(_), Some(Target::Nodes(all))) => all.len() == nodes as usize,
+        _ => false,
+    }
 }
 
 /// All calls in one function, or else on one file, are one site.
@@ -92,8 +113,8 @@ fn without_own_failpoint(branch: &Job) -> Option<Job> {
     Some(control)
 }
 
-/// If the power fails after an error, it does so at an earlier packet instead.
-fn power_failure_instead(branch: &Job, calls: &Calls, observed: &Observed) -> Option<Job> {
+/// If the power fails after an error, it does so at the call instead.
+fn power_failure_instead(branch: &Job) -> Option<Job> {
     let mut changed = branch.clone();
     let Mutation { faults, inherited, prefix, length, .. } = changed.mutation.as_mut()?;
     faults.get(*inherited + 1..)?.iter().find(|fault| Severity::of(fault) == Severity::PowerFailure)?;
@@ -101,33 +122,49 @@ fn power_failure_instead(branch: &Job, calls: &Calls, observed: &Observed) -> Op
     let crash = Failpoint::new(FailpointAction::Crash).on(faults[*inherited].target?).lasting(MILLISECOND);
     faults.splice(*inherited.., [crash]);
     *length = in_millis((*prefix)?) + MILLISECOND * 3;
-    control(&changed, calls, observed, true)
+    Some(changed)
 }
 
-/// Moves the faults of a branch to an earlier packet of its node, after which there is data to lose too.
-fn control(branch: &Job, calls: &Calls, observed: &Observed, loses_all: bool) -> Option<Job> {
-    let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
-    let (own, time) = (faults.get(*inherited)?, (*prefix)?);
-    let Kind::Failpoint(failpoint) = &own.kind else { return None };
-
+/// Returns some packets that a node has sent from other sites before a call, and after which there is data to lose too.
+fn earlier_packets(calls: &Calls, observed: &Observed, own: &ObservedCall) -> Vec<InjectionPoint> {
     let is_ordinary = |index: &usize| {
         let call = &calls.all[*index];
-        let is_of_node = own.target == Some(call.node.into());
         // An inherited failpoint would take the call, and the control would pass without its fault.
         let is_taken =
             observed.strikes.iter().any(|strike| (strike.call.node, strike.call.time) == (call.node, call.time));
-        is_of_node && !is_taken && call.place.call == CallKind::Send && call.time < time && calls.has_data_after(*index)
+        let is_elsewhere = own.place.call != CallKind::Send || site_of(&call.place) != site_of(&own.place);
+        let is_earlier_packet = call.node == own.node && call.place.call == CallKind::Send && call.time < own.time;
+        is_earlier_packet && is_elsewhere && !is_taken && calls.has_data_after(*index)
     };
     let mut packets = (0..calls.all.len()).filter(is_ordinary);
-    let distant = packets.clone().rfind(|index| calls.all[*index].time + DISTANCE <= time);
-    let point = &calls.point(distant.or_else(|| packets.next())?);
+
+    let before = |time: Nanos| packets.clone().rfind(|index| calls.all[*index].time + DISTANCE <= time);
+    let mut chosen =
+        Vec::from_iter(std::iter::successors(before(own.time), |it| before(calls.all[*it].time)).take(PACKETS));
+    if chosen.is_empty() {
+        chosen.extend(packets.next());
+    }
+    chosen.into_iter().map(|index| calls.point(index)).collect()
+}
+
+/// Moves the faults of a branch to an earlier packet.
+fn control(branch: &Job, point: &InjectionPoint, loses_all: bool) -> Option<Job> {
+    let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
+    let (own, time) = (faults.get(*inherited)?, (*prefix)?);
+    let Kind::Failpoint(failpoint) = &own.kind else { return None };
 
     let disk = failpoint.choice.filter(|_| !loses_all).unwrap_or(KEEPS_NOTHING);
     let strike = Strike { point, side: Side::After, action: failpoint.does, disk };
     let Some(Length::For(lasts)) = own.timing.length else { return None };
 
     let shift = in_millis(time).saturating_sub(in_millis(point.time));
-    let moved = faults[inherited + 1..].iter().map(|fault| fault.clone().at(start_of(fault).saturating_sub(shift)));
+    let moved = faults[inherited + 1..].iter().map(|fault| {
+        let mut moved = fault.clone().at(start_of(fault).saturating_sub(shift));
+        if loses_all && let Kind::Crash(crash) = &mut moved.kind {
+            (crash.unsynced, crash.choice) = (Unsynced::Lost, Some(KEEPS_NOTHING));
+        }
+        moved
+    });
     let earlier = faults[..*inherited].iter().filter(|fault| start_of(fault) <= point.time).cloned();
 
     let faults = earlier.chain([strike.failpoint(lasts.max)]).chain(moved).collect();

@@ -96,8 +96,7 @@ impl Servers<'_> {
                     let options = RunOptions { snapshots: true, ..RunOptions::default() };
                     failure_of(drawn, &drawn.run_with(control.seed, options)).is_none()
                 };
-                let faults = &drawn.scenario().file.faults;
-                coverage.cause = Some(control::cause_of(job, (faults, summary), seen, passes));
+                coverage.cause = Some(control::cause_of(job, (&drawn.scenario().file, summary), seen, passes));
             }
             _ => {}
         }

@@ -1,0 +1,52 @@
+//! Runs the search of `replay` on the programs that have a failure, to learn how often it finds that.
+
+use crate::shared::open::load;
+use crate::shared::output::warn_once;
+use crate::shared::progress::Progress;
+use crate::shared::workers::Workers;
+use splitbrain_registry::Entry;
+use splitbrain_report::failure::FailureFile;
+use splitbrain_report::table::count;
+use splitbrain_scenario::{Runnable, Scenario, ScenarioFile};
+use splitbrain_search::replay::{Control, Load, Rate, Stored};
+
+/// What the searches of one command share.
+#[derive(Clone, Copy)]
+pub(crate) struct Searcher<'a> {
+    pub pool: &'a Workers,
+    pub quiet: bool,
+}
+
+pub(crate) fn stored<'a>(file: &'a FailureFile, ready: &'a dyn Runnable, load: Load<'a>) -> Stored<'a> {
+    Stored { ready, load, seed: file.seed.0, check: &file.check, struck: file.struck.as_deref(), control: file.control }
+}
+
+impl Searcher<'_> {
+    /// Runs a search on all threads, and shows its number of seeds after `what`.
+    pub fn run<T: Send>(self, what: &str, search: impl FnOnce(&mut dyn FnMut(u64)) -> T + Send) -> T {
+        let mut progress = Progress::new(self.quiet);
+        self.pool.install(|| search(&mut |seeds| progress.say(&format!("{what}: {}", count(seeds, "seed")))))
+    }
+
+    /// Returns `None` after an interrupt.
+    pub fn control(self, entry: &Entry, file: &FailureFile, seeds: Option<u64>) -> Option<Control> {
+        let what = format!("control for {}", file.check);
+        reopened(entry, file, |stored| self.run(&what, |progress| stored.measure(seeds, progress)))
+    }
+
+    /// Repeats the control with today's programs.
+    pub fn rate(self, entry: &Entry, file: &FailureFile) -> Option<Rate> {
+        let what = format!("rate of {}", file.check);
+        reopened(entry, file, |stored| self.run(&what, |progress| stored.rate(None, progress)))
+    }
+}
+
+/// Reads the failure as `replay` will, because both must make the same runs.
+fn reopened<T>(entry: &Entry, file: &FailureFile, search: impl FnOnce(Stored) -> Option<T>) -> Option<T> {
+    let text = serde_json::to_string(file).ok()?;
+    let Ok(ready) = Scenario::parse(&text, &file.name(), &[]).and_then(|scenario| entry.load(scenario)) else {
+        warn_once(format!("the rate of {} is not measured: `replay` says why it does not open", file.name()));
+        return None;
+    };
+    search(stored(file, &*ready, &|variant: &ScenarioFile| load(entry, ready.scenario(), variant)))
+}

@@ -1,0 +1,161 @@
+//! Carries a failpoint over to another seed.
+//!
+//! With another seed its call comes at another time, and so must the faults that follow it. A *probe*, which is a run
+//! without all of these, shows the calls.
+
+use super::moves::{DISKS, Move, forms};
+use crate::hunt::{Calls, Name};
+use serde_json::json;
+use splitbrain_core::node::failpoints::{FailpointAction, ObservedCall, Side, Strike};
+use splitbrain_core::node::places::CallKind;
+use splitbrain_core::node::{Nanos, Span, Stream};
+use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind, Target};
+use splitbrain_scenario::ScenarioFile;
+
+/// The number of calls on each side of the stored one that count as its neighbours.
+const NEIGHBOURS: usize = 4;
+
+const MILLISECOND: Nanos = Nanos::from_millis(1);
+
+/// The last failpoint of a stored failure.
+pub struct Aim<'a> {
+    file: &'a ScenarioFile,
+    /// Its index among the faults.
+    pub index: usize,
+    failpoint: &'a Failpoint,
+    /// The time at which it has struck.
+    time: Nanos,
+}
+
+impl<'a> Aim<'a> {
+    /// A failpoint that waits for a fact needs no help. `strike` is the recorded time, if there is one.
+    pub fn of(file: &'a ScenarioFile, struck: Option<&[usize]>, strike: Option<Nanos>) -> Option<Self> {
+        file.faults.iter().enumerate().rev().find_map(|(index, Fault { kind, timing, .. })| {
+            let Kind::Failpoint(failpoint) = kind else { return None };
+            let time = strike.or(timing.at.map(|at| at.max)).unwrap_or_default();
+            let has_struck = struck.is_none_or(|struck| struck.contains(&index));
+            (has_struck && timing.when.is_none() && timing.whenever.is_none()).then_some(Aim {
+                file,
+                index,
+                failpoint,
+                time,
+            })
+        })
+    }
+
+    /// Finds the time of its strike among those of a run.
+    pub fn time_among(&self, strikes: &[Strike]) -> Option<Nanos> {
+        let armed_at = self.file.faults[self.index].timing.at.map_or(Nanos::ZERO, |at| at.min);
+        let own = strikes.iter().filter(|it| it.action == self.failpoint.does && self.fits(self.failpoint, &it.call));
+        own.map(|strike| strike.call.time).find(|time| *time >= armed_at)
+    }
+
+    /// Returns the scenario of the probe. It is long enough for a call that comes later than the recorded one.
+    pub fn probe(&self) -> ScenarioFile {
+        let mut probe = self.file.clone();
+        let mut indexes = 0..;
+        probe.faults.retain(|_| indexes.next().is_some_and(|index| index != self.index && !self.is_follow_up(index)));
+        probe.run.length = probe.run.length.max(self.time * 2);
+        probe
+    }
+
+    /// Returns the scenario with its failpoint at a call of the stored place, and at a neighbour of such a call.
+    pub fn variants(&self, calls: &Calls, draws: &mut Stream) -> Vec<(Move, ScenarioFile)> {
+        // An edit can rename the function, or replace the call.
+        let [named, without_function, nearby, on_any_file] = forms(self.failpoint);
+        let mut widening = [&named, &without_function, &nearby].into_iter().map(|form| self.matches(form, calls));
+        let Some(anchors) = widening.find(|anchors| !anchors.is_empty()) else { return Vec::new() };
+
+        let anchor = |draws: &mut Stream| match draws.below(2) {
+            0 => calls.choose(&anchors, draws),
+            _ => *anchors.iter().min_by_key(|it| calls.all[**it].time.0.abs_diff(self.time.0)).expect("there is one"),
+        };
+        let same = self.at_call(calls, anchor(draws), self.failpoint.clone());
+
+        // Without functions, nothing tells which calls belong together.
+        let (anchor, work) = (anchor(draws), if nearby.function.is_some() { &nearby } else { &on_any_file });
+        let mut related = self.matches(work, calls);
+        related.retain(|index| calls.all[*index].node == calls.all[anchor].node);
+        let middle = related.partition_point(|index| *index < anchor);
+        let near = &related[middle.saturating_sub(NEIGHBOURS)..related.len().min(middle + NEIGHBOURS + 1)];
+        let neighbour = near.get(draws.below(near.len().max(1) as u64) as usize).copied().unwrap_or(anchor);
+
+        let mut varied = self.failpoint.clone();
+        if varied.does != FailpointAction::Error {
+            varied.side = [Side::Before, Side::After][draws.below(2) as usize];
+        }
+        if varied.does.is_power_failure() {
+            varied.choice = DISKS.get(draws.below(2 * DISKS.len() as u64) as usize).copied().or(varied.choice);
+        }
+
+        let how = Move { index: self.index, is_anywhere: false };
+        vec![(how, same), (how, self.at_call(calls, neighbour, varied))]
+    }
+
+    fn is_follow_up(&self, index: usize) -> bool {
+        self.file.faults[index].timing.at.is_some_and(|at| index > self.index || at.min > self.time)
+    }
+
+    fn fits(&self, form: &Failpoint, call: &ObservedCall) -> bool {
+        let name = Name { file: form.file.clone(), line: form.line.clone(), function: form.function.clone() };
+        let is_watched = match self.file.faults[self.index].target {
+            Some(Target::Node(node)) => node == call.node,
+            Some(Target::Nodes(nodes)) => nodes.contains(&call.node),
+            _ => true,
+        };
+        let is_its_kind = match (form.call, form.place) {
+            (Some(kind), _) => kind == call.place.call,
+            (None, place) => place.is_some() || call.place.call != CallKind::Read,
+        };
+        is_watched && is_its_kind && name.fits(call)
+    }
+
+    /// Returns the indexes of the calls that fit a form of the failpoint.
+    fn matches(&self, form: &Failpoint, calls: &Calls) -> Vec<usize> {
+        let fits = |call: &ObservedCall| calls.is_in_time(call) && self.fits(form, call);
+        (0..calls.all.len()).filter(|index| fits(&calls.all[*index])).collect()
+    }
+
+    /// Moves the failpoint to one call. The faults that follow it keep their distance from it.
+    fn at_call(&self, calls: &Calls, call: usize, mut moved: Failpoint) -> ScenarioFile {
+        let point = calls.point(call);
+        let Name { file, line, function } = Name::of(&calls.all[call].place);
+        (moved.place, moved.call, moved.file, moved.line, moved.function) =
+            (None, Some(point.call), file, line, function);
+
+        let in_millis = |time: Nanos| MILLISECOND * (time.0 / MILLISECOND.0);
+        let shifted = |time: Nanos| (time + in_millis(point.time)).saturating_sub(in_millis(self.time));
+        let selector =
+            |it: &Failpoint| (it.does, it.place, it.call, it.file.clone(), it.line.clone(), it.function.clone());
+
+        let mut file = self.file.clone();
+        for (index, fault) in file.faults.iter_mut().enumerate() {
+            if index == self.index {
+                fault.target = fault.target.filter(|it| *it != Target::All).or(Some(point.node.into()));
+                fault.timing.at = Some(point.armed_at.into());
+                moved.skip = (point.skip > 0).then_some(point.skip);
+            } else if self.is_follow_up(index) {
+                fault.timing.at = fault.timing.at.map(|at| Span::new(shifted(at.min), shifted(at.max)));
+            }
+
+            // A failure can need the same fault on several nodes, so all of those move together.
+            if let Kind::Failpoint(stored) = &mut fault.kind
+                && selector(stored) == selector(self.failpoint)
+            {
+                let skip = if index == self.index { moved.skip } else { stored.skip };
+                stored.clone_from(&moved);
+                stored.skip = skip;
+            }
+        }
+
+        // A script keeps its times.
+        let least = if file.workload.script.is_some() { file.run.length } else { point.armed_at + MILLISECOND };
+        file.run.length = shifted(file.run.length).max(least);
+        if let Some(value) = file.config.get_mut("reads_from")
+            && let Ok(time) = serde_json::from_value(value.clone())
+        {
+            *value = json!(shifted(time));
+        }
+        file
+    }
+}

@@ -1,0 +1,144 @@
+//! The runs that one seed gets in the search for a stored failure.
+
+use super::aim::Aim;
+use super::moves::{Move, ending_at_last_fault};
+use super::{Found, Stored};
+use crate::hunt::Calls;
+use crate::shrink::Reason;
+use rayon::prelude::*;
+use serde_json::json;
+use splitbrain_core::node::{Purpose, Stream};
+use splitbrain_engine::faults::declared::Kind;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::interrupt;
+use splitbrain_scenario::{RunOptions, Runnable, ScenarioFile};
+
+/// The number of seeds for each thread between two looks at the results, if they are cheap.
+const CHEAP_SEEDS_AT_ONCE: u64 = 8;
+
+/// What one run has shown.
+pub struct Run {
+    pub moved: Option<Move>,
+    pub outcome: Outcome,
+}
+
+pub enum Outcome {
+    Failed(Found),
+    /// It has ended without a result, for this reason.
+    Undecided(String),
+    /// It has passed, but says nothing about the stored failure.
+    Beside,
+    Passed {
+        /// For each fault, whether it has had an effect.
+        struck: Vec<bool>,
+        /// An assertion that must be true in some run and was not, although all failpoints have struck.
+        missed: Option<String>,
+    },
+}
+
+impl Run {
+    pub fn shows(&self, check: &str) -> bool {
+        matches!(&self.outcome, Outcome::Failed(found) if found.reason.check == check)
+    }
+}
+
+impl Stored<'_> {
+    pub(super) fn aim(&self) -> Option<Aim<'_>> {
+        Aim::of(&self.ready.scenario().file, self.struck, self.control.and_then(|control| control.strike))
+    }
+
+    /// Runs the seeds after the stored one on all threads, and yields the runs of each in their order.
+    pub(super) fn other_seeds(&self, most: u64) -> impl Iterator<Item = Vec<Run>> {
+        let each = if self.ready.kind().is_cheap_to_repeat { CHEAP_SEEDS_AT_ONCE } else { 1 };
+        let size = each * rayon::current_num_threads() as u64;
+        let batch = move |first: u64| {
+            let steps = Vec::from_iter(first..most.min(first.saturating_add(size)));
+            steps.par_iter().map(|step| self.runs_of(self.seed.wrapping_add(step + 1))).collect::<Vec<_>>()
+        };
+        // An interrupt may have cut the runs short.
+        (0..most).step_by(size as usize).flat_map(batch).take_while(|_| !interrupt::is_set())
+    }
+
+    /// Returns whether a seed has had the chance to show the failure.
+    pub(super) fn is_tested_by(&self, runs: &[Run]) -> bool {
+        let aimed = self.aim().map(|aim| aim.index);
+        let tests =
+            |run: &Run| matches!(&run.outcome, Outcome::Passed { struck, .. } if aimed.is_none_or(|it| struck[it]));
+        runs.iter().any(|run| run.shows(self.check) || tests(run))
+    }
+
+    /// Ends at the first run that shows the failure.
+    fn runs_of(&self, seed: u64) -> Vec<Run> {
+        let stored = &self.ready.scenario().file;
+        // A start that all seeds share would repeat the luck of the stored run.
+        let load = |mut file: ScenarioFile| {
+            file.config.get_mut("boot_seed").into_iter().for_each(|value| *value = json!(seed));
+            (self.load)(&file)
+        };
+        let run = |ready: &dyn Runnable, moved| self.judge(ready, seed, &ready.run(seed, false).summary, moved);
+
+        let own_start = stored.config.contains_key("boot_seed").then(|| load(stored.clone())).flatten();
+        let mut runs = vec![run(own_start.as_deref().unwrap_or(self.ready), None)];
+        if runs[0].shows(self.check) {
+            return runs;
+        }
+
+        let cut_short = ending_at_last_fault(stored).filter(|_| self.ready.kind().shrinks_by_time);
+        let mut variants = Vec::from_iter(cut_short.map(|file| (None, file)));
+        if let Some(aim) = self.aim()
+            && let Some(probe) = load(aim.probe())
+        {
+            let finished = probe.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
+            let (calls, draws) =
+                (Calls::of_run(&*probe, &finished.observations), &mut Stream::new(seed, Purpose::Swarm, 0));
+            variants.extend(aim.variants(&calls, draws).into_iter().map(|(how, file)| (Some(how), file)));
+
+            // It lacks the faults that the failure needs, so only a failure of its own would say something.
+            let Run { outcome, .. } = self.judge(&*probe, seed, &finished.summary, None);
+            runs.push(Run {
+                moved: None,
+                outcome: if let Outcome::Failed(_) = outcome { outcome } else { Outcome::Beside },
+            });
+        }
+
+        for (moved, file) in variants {
+            if runs.iter().any(|run| run.shows(self.check)) {
+                break;
+            }
+            runs.extend(load(file).map(|ready| run(&*ready, moved)));
+        }
+        runs
+    }
+
+    pub(super) fn judge(&self, ready: &dyn Runnable, seed: u64, run: &Summary, moved: Option<Move>) -> Run {
+        let file = &ready.scenario().file;
+        let outcome = if let Some((reason, evidence)) = Reason::of(run, &file.expect) {
+            let failpoint = moved.and_then(|how| serde_json::to_string(&file.faults[how.index]).ok());
+            let variant = (!std::ptr::addr_eq(ready, self.ready)).then(|| Box::new(file.clone()));
+            Outcome::Failed(Found { seed, failpoint, variant, reason, evidence })
+        } else if let Ending::Undecided(why) = &run.ending {
+            Outcome::Undecided(format!("seed {seed} is undecided: {why}"))
+        } else if has_judged(run, self.check) {
+            let struck = Vec::from_iter(run.faults.iter().map(|count| count.effective > 0));
+            // A failpoint that misses is either idle or not needed.
+            let misses =
+                file.faults.iter().zip(&struck).any(|(it, struck)| matches!(it.kind, Kind::Failpoint(_)) && !struck);
+            Outcome::Passed { struck, missed: run.sometimes.missed_in_run().next().filter(|_| !misses) }
+        } else {
+            Outcome::Beside
+        };
+        Run { moved, outcome }
+    }
+}
+
+/// Returns whether a check has had something to judge. A program names its own assertions.
+fn has_judged(run: &Summary, check: &str) -> bool {
+    if let Some((_, property)) = run.sometimes.properties().find(|(name, _)| *name == check) {
+        return !property.is_missed();
+    }
+    match run.checked.iter().find(|(name, _)| *name == check) {
+        Some((_, count)) => *count > 0,
+        // Limits and stalls need only clients, and the assertions of a driver exist only when they fail.
+        None => !run.not_guaranteed.contains(&check) && (run.clients.done > 0 || run.clients.begun == 0),
+    }
+}
