@@ -10,7 +10,7 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::exercised::IdleFeature;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{Candidate, FailureKind, Found, Hunt, PlaceCount};
+use splitbrain_search::hunt::{Candidate, Covered, FailureKind, Found, Hunt, PlaceCount, Totals};
 use splitbrain_search::shrink::Reason;
 
 /// Returns the command that repeats a hunt.
@@ -69,6 +69,7 @@ pub fn text(
         lines.push(format!("allowed    {}, which the last lines name", count(allowed as u64, "known failure")));
     }
     lines.extend(hunt.places.into_iter().flat_map(coverage));
+    lines.extend(hunt.covered.iter().map(all_hunts));
     lines.extend(hunt.cold_starts.iter().map(|sentence| format!("slow       {sentence}")));
     for check in &hunt.skipped_checks {
         lines.push(format!(
@@ -137,6 +138,13 @@ fn coverage(PlaceCount { seen, hit, branches, pairs, pairs_tried, crash_states }
     lines
 }
 
+fn all_hunts(covered: &Covered) -> String {
+    let Totals { places, pairs, pairs_tried } = covered.totals();
+    let tried = format!("; {pairs_tried} of {pairs} pairs tried, at {}", count(places as u64, "place"));
+    let (hunts, seeds) = (count(covered.hunts.into(), "hunt"), count(covered.seeds, "seed"));
+    format!("in all     {hunts} with {seeds}{}", if places > 0 { &tried } else { "" })
+}
+
 fn never_hit(places: &[String]) -> Vec<String> {
     const SHOWN: usize = 8;
 
@@ -200,6 +208,10 @@ pub fn json(
     });
     if hunt.places.is_some() {
         report["never_hit"] = json!(hunt.never_hit);
+    }
+    if let Some(covered) = &hunt.covered {
+        report["in_all"] = json!(covered.totals());
+        (report["in_all"]["hunts"], report["in_all"]["seeds"]) = (json!(covered.hunts), json!(covered.seeds));
     }
     properties::added_to(report, &hunt.sometimes)
 }

@@ -98,6 +98,11 @@ impl Survey {
         self.shards.iter().map(|(recorded, _)| recorded).sum()
     }
 
+    /// Returns whether a shard has recorded any seed.
+    pub fn has_begun(&self, shard: Shard) -> bool {
+        self.shards[shard.number as usize - 1].0 > 0
+    }
+
     /// Returns the shards that lack seeds, each with their number. With `ends_at_failure`, a shard needs no seeds after
     /// its first failure.
     pub fn missing(&self, ends_at_failure: bool) -> Vec<(Shard, u128)> {

@@ -22,6 +22,7 @@ use strategy::Strategy;
 
 mod candidates;
 mod cause;
+mod covered;
 mod filed;
 pub(crate) mod futures;
 mod job;
@@ -35,9 +36,11 @@ mod strategy;
 
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
+pub use covered::{Covered, LatestHunt};
 pub use filed::{Filed, Standing};
 pub use rounds::Stop;
 pub use search::Search;
+pub use servers::Totals;
 pub(crate) use servers::{Calls, Name};
 pub use similar::{Similar, plainer_failure, shorter_failure};
 
@@ -139,6 +142,10 @@ pub struct Hunt<'r> {
     pub untried_episodes: usize,
     /// For each failure, its file. Only a command with a folder of failures fills this in.
     pub filed: Vec<Option<Filed>>,
+    /// What this hunt and the earlier ones have covered, if it continues those.
+    pub covered: Option<Covered>,
+    /// The highest seed that has run.
+    pub last_seed: Option<u64>,
 }
 
 impl Hunt<'_> {
@@ -174,7 +181,11 @@ pub fn hunt(
     mut progress: impl FnMut(&Hunt<'static>),
 ) -> Hunt<'static> {
     let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
-    Search { candidates, is_guided: method.guided, servers: None, stop }.run(seeds, &mut Journal::none(), &mut progress)
+    Search { candidates, is_guided: method.guided, servers: None, earlier: None, stop }.run(
+        seeds,
+        &mut Journal::none(),
+        &mut progress,
+    )
 }
 
 impl Hunt<'static> {
@@ -182,7 +193,8 @@ impl Hunt<'static> {
         Hunt { tallies: vec![Tally::default(); plans], reached: vec![0; SITUATIONS], ..Hunt::default() }
     }
 
-    fn add(&mut self, strategy: &mut dyn Strategy, record: Record<RunResult>) {
+    fn add(&mut self, strategy: &mut dyn Strategy, seed: u64, record: Record<RunResult>) {
+        self.last_seed = Some(seed);
         strategy.learn(&record, self);
 
         let (kind, Record { digest, result, .. }) = (kind_of(&record), record);

@@ -87,8 +87,8 @@ pub(crate) struct HuntArgs {
     /// Run seeds A to B-1; A..=B includes B [default: 0..1000; with --time, as many as fit]
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<SeedRange>,
-    /// Begin no run after this time, such as 90s; not for shards [default: 10m for real servers without --seeds]
-    #[arg(long, value_name = "TIME", conflicts_with_all = ["results", "on", "emit"])]
+    /// Begin no run after this time, such as 90s [default: 10m for real servers without --seeds or shards]
+    #[arg(long, value_name = "TIME")]
     pub time: Option<splitbrain_core::node::Nanos>,
     /// For real servers: add no failpoints, but only faults at random times
     #[arg(long)]
@@ -114,6 +114,9 @@ pub(crate) struct HuntArgs {
     /// Pass if all failures are already in that folder, and none has come back or become far more frequent
     #[arg(long, requires = "failures")]
     pub allow_known: bool,
+    /// Continue the earlier hunts of this folder, with new seeds and with what they have not tried, and add this one
+    #[arg(long, value_name = "DIR")]
+    pub coverage: Option<PathBuf>,
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,

@@ -1,6 +1,7 @@
 //! `hunt`: searches for a failure with many plans of faults, and shrinks it.
 
 mod budget;
+mod coverage;
 mod known;
 
 use crate::args::HuntArgs;
@@ -15,6 +16,7 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{Failing, Shrunk, as_json, show, write};
 use crate::shared::workers::{Workers, workers};
 use budget::{Budget, watch};
+use coverage::CoverageFile;
 use known::Known;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
@@ -23,10 +25,11 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
-use splitbrain_report::run::command;
+use splitbrain_report::run::{command, quoted_path};
+use splitbrain_results::jobs::Nightly;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind, plans};
 use splitbrain_search::hunt::{
-    Candidate, ForServers, Found, Hunt, Search, Similar, Stop, plainer_failure, shorter_failure,
+    Candidate, Covered, ForServers, Found, Hunt, Search, Similar, Stop, plainer_failure, shorter_failure,
 };
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
@@ -37,17 +40,17 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     skip_plans(&mut candidates, &args.skip_plan, opened.entry)?;
     let servers = ForServers::add_to(&mut candidates, opened.entry, !args.no_failpoints);
     warn_of_idle_options(args, scenario, servers.is_some());
-    let budget @ Budget { seeds, time } = Budget::of(args, &opened, invocation);
+
+    let coverage = args.coverage.as_ref().map(|folder| CoverageFile::read(folder, &opened)).transpose()?;
+    let earlier = coverage.as_ref().map(|file| &file.earlier);
+    let budget @ Budget { seeds, time } = Budget::of(args, &opened, earlier.map_or(0, Covered::next_seed), invocation);
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
         ControlFlow::Continue(session) => session,
         ControlFlow::Break(code) => return Ok(code),
     };
 
     let pool = workers(args.jobs)?;
-    let mut command = text::command(scenario, seeds, args.all, args.guide);
-    command.extend(time.map(|time| format!(" --time {time}")));
-    command.extend(args.no_failpoints.then_some(" --no-failpoints"));
-    command.extend(args.skip_plan.iter().map(|plan| format!(" --skip-plan {plan}")));
+    let command = command_of(scenario, args, budget);
     doing(command.clone());
     if !args.json && !session.is_shard() && !session.lacks_seeds() {
         let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
@@ -57,7 +60,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let mut known = Known::read(args, scenario);
     let (kinds, is_late) = (known.kinds(), &deadline(time));
     let stop = Stop { at_first_failure: !args.all, known: &kinds, is_late, interrupted: interrupt::flag() };
-    let search = Search { candidates: &candidates, is_guided: args.guide, servers, stop };
+    let search = Search { candidates: &candidates, is_guided: args.guide, servers, earlier, stop };
 
     let is_shard = session.is_shard();
     let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
@@ -86,9 +89,13 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     if session.lacks_seeds() {
         return session.report_missing(Some(seen(scenario, &hunted)));
     }
+    hunted.is_out_of_time |= is_merge && time.is_some() && args.all && u128::from(hunted.count) < seeds.count();
+    // The same command must find the same seeds again, if it is to resume.
+    let may_resume = session.has_folder() && hunted.is_interrupted;
+    let stored = coverage.as_ref().filter(|_| !may_resume).map_or(Ok(()), |file| file.add(&mut hunted, seeds));
     hunted.filed = known.settle(&hunted, opened.entry, Searcher { pool: &pool, quiet });
     report((&opened, &search), &hunted, args, &pool, quiet)?;
-    known.check()?;
+    known.check().and(stored)?;
 
     if interrupt::is_set() {
         say("interrupted: the hunt is not complete");
@@ -96,6 +103,17 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
         return Ok(EXIT_CODE);
     }
     Ok(text::verdict(scenario, &hunted).exit_code())
+}
+
+/// Returns the command that repeats a hunt.
+fn command_of(scenario: &Scenario, args: &HuntArgs, Budget { seeds, time }: Budget) -> String {
+    let mut command = text::command(scenario, seeds, args.all, args.guide);
+    command.extend(time.map(|time| format!(" --time {time}")));
+    command.extend(args.no_failpoints.then_some(" --no-failpoints"));
+    command.extend(args.skip_plan.iter().map(|plan| format!(" --skip-plan {plan}")));
+    command
+        .extend(args.coverage.iter().map(|folder| format!(" --coverage {}", quoted_path(&folder.to_string_lossy()))));
+    command
 }
 
 fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry) -> Result<(), Failure> {
@@ -151,8 +169,18 @@ fn work<'w>(opened: &'w Opened, seeds: SeedRange, args: &HuntArgs) -> Work<'w> {
         options,
         content: vec![json!(scenario.file).to_string()],
         inputs: vec![input(&args.scenario.scenario, &scenario.origin, &scenario.text)],
-        stops: if args.all { Stops::Never } else { Stops::EachShard },
+        stops: match args.time {
+            Some(_) => Stops::InTime,
+            None if args.all => Stops::Never,
+            None => Stops::EachShard,
+        },
         json: args.json,
+        nightly: Some(Nightly {
+            seeds,
+            time: args.time,
+            failures: args.failures.clone(),
+            coverage: args.coverage.clone(),
+        }),
     }
 }
 

@@ -156,7 +156,7 @@ fn elsewhere(
     }
 
     let folder = Folder::read_for_all(results, campaign, shards).map_err(Failure::Bad)?;
-    let missing = surveyed(&folder, shards)?.missing(work.stops == Stops::EachShard);
+    let missing = work.missing(&surveyed(&folder, shards)?);
     let tasks: Vec<u32> = missing.iter().map(|(shard, _)| shard.number).collect();
     let submission = Submission::new(job, options, write_file).map_err(Failure::Bad)?;
     slurm::OnSlurm { submission, campaign: &folder.campaign, command }.run(&tasks, quiet)
@@ -217,7 +217,7 @@ impl<'s> Recorded<'s> {
     }
 
     fn missing(&self) -> Vec<(Shard, u128)> {
-        self.survey.missing(self.work.stops == Stops::EachShard)
+        self.work.missing(&self.survey)
     }
 }
 

@@ -93,6 +93,15 @@ impl ShardCommand {
         !split_off(&self.words, JOBS, &[]).1.is_empty()
     }
 
+    /// Replaces some options, with a value and without one.
+    pub(super) fn replacing(
+        &self,
+        (with_value, flags): (&[&str], &[&str]),
+        options: impl Iterator<Item = String>,
+    ) -> Self {
+        ShardCommand { words: with_options(&split_off(&self.words, with_value, flags).0, options), ..self.clone() }
+    }
+
     /// Leaves the number of threads to the machine that runs the command.
     pub fn without_jobs(self) -> Self {
         ShardCommand { words: split_off(&self.words, JOBS, &[]).0, ..self }

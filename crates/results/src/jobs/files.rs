@@ -1,14 +1,11 @@
-//! Writes job files for Slurm, Kubernetes and GitHub Actions. Each has its own way to keep the user's words text.
+//! Writes job files for Slurm and Kubernetes. Each has its own way to keep the user's words text.
 
-use super::{SbatchOptions, ShardCommand, short_name, utf8};
+use super::{Nightly, SbatchOptions, ShardCommand, short_name, utf8};
 use crate::shell::{program, program_name, quoted};
 use crate::{Shard, failed};
 use serde_json::json;
 use splitbrain_core::spec::escape;
 use std::path::Path;
-
-/// The maximum number of jobs in a matrix of GitHub Actions.
-const MATRIX_MAX: u32 = 256;
 
 /// Uses only the cores that Slurm has given to the job.
 const SLURM_JOBS: &str = r#"--jobs "${SLURM_CPUS_ON_NODE:-1}""#;
@@ -27,6 +24,8 @@ pub struct Job {
     pub needs_namespaces: bool,
     /// The programs that the nodes run, as names in `PATH` or as paths.
     pub programs: Vec<String>,
+    #[doc(hidden)]
+    pub nightly: Option<Nightly>,
 }
 
 /// The lines of a script for a node of Slurm, which shares its files with this machine.
@@ -45,7 +44,14 @@ impl Job {
     pub fn new(name: &str, words: &[String], results: &Path, shards: u32) -> Result<Self, String> {
         let shards = Shard::new(1, shards.into())?.count;
         let command = ShardCommand::new(words, results)?;
-        Ok(Job { name: short_name(name), command, shards, needs_namespaces: false, programs: Vec::new() })
+        Ok(Job {
+            name: short_name(name),
+            command,
+            shards,
+            needs_namespaces: false,
+            programs: Vec::new(),
+            nightly: None,
+        })
     }
 
     /// Returns a script for `sbatch`. Fails unless this program and the working directory have UTF-8 paths.
@@ -95,44 +101,10 @@ impl Job {
         ];
         fill(include_str!("kubernetes.yml"), &values)
     }
-
-    /// Returns a workflow of GitHub Actions. Fails if GitHub cannot take this many shards, or this folder of results.
-    pub fn github(&self) -> Result<String, String> {
-        let Job { command, shards, .. } = self;
-        if *shards > MATRIX_MAX {
-            return Err(format!("--shards: found {shards}, expected at most {MATRIX_MAX} for GitHub Actions"));
-        }
-        let folder = Path::new(".").join(&command.results).display().to_string();
-        if folder.contains(['*', '?', '[', '\\']) || folder.contains(char::is_control) {
-            return Err(format!("--results: GitHub would read `{folder}` as a pattern: choose a simpler name"));
-        }
-
-        // The merge needs these steps too, because it repeats and shrinks the failures.
-        let mut prepare = String::new();
-        if self.needs_namespaces {
-            prepare += include_str!("github-namespaces.yml");
-        }
-        if !self.programs.is_empty() {
-            let programs: Vec<String> = self.programs.iter().map(|program| inert(&quoted(program))).collect();
-            prepare += &fill(include_str!("github-programs.yml"), &[("PROGRAMS", &programs.join(" "))]);
-        }
-
-        let program = quoted(&format!("tool/bin/{}", program_name()));
-        let task = command.for_shell(&format!(r#"--shard "$SHARD/{shards}""#));
-        let values: [(&str, &str); _] = [
-            ("NAME", &self.name),
-            ("NUMBERS", &(1..=*shards).map(|number| number.to_string()).collect::<Vec<_>>().join(", ")),
-            ("FOLDER", &scalar(&inert(&folder))),
-            ("PREPARE", &prepare),
-            ("TASK", &inert(&format!("{program} {task}"))),
-            ("MERGE", &inert(&format!("{program} {}", command.merge()))),
-        ];
-        Ok(fill(include_str!("github.yml"), &values))
-    }
 }
 
 /// Replaces each `%KEY%` of a template. It makes one pass, so that a key in the user's words stays text.
-fn fill(template: &str, values: &[(&str, &str)]) -> String {
+pub(super) fn fill(template: &str, values: &[(&str, &str)]) -> String {
     let mut pieces = template.split('%');
     let mut text = pieces.next().unwrap_or_default().to_owned();
     while let Some(key) = pieces.next() {
@@ -143,11 +115,6 @@ fn fill(template: &str, values: &[(&str, &str)]) -> String {
 }
 
 /// Quotes a text for YAML, whose double quotes work as in JSON.
-fn scalar(text: &str) -> String {
+pub(super) fn scalar(text: &str) -> String {
     escape::data(&json!(text).to_string()).into_owned()
-}
-
-/// GitHub replaces `${{ … }}` before the shell sees its quotes. This expression yields the dollar sign itself.
-fn inert(text: &str) -> String {
-    text.replace("${{", "${{ '$' }}{{")
 }

@@ -5,13 +5,28 @@ on:
     - cron: "17 2 * * *"
 permissions:
   contents: read
+concurrency: %NAME%
 jobs:
-  # All shards must run the same build. Change the command if the program comes from another repository.
+  # All shards must run the same build. If the program comes from another repository, set the repository variables
+  # SPLITBRAIN_GIT to its address, and SPLITBRAIN_REV to a commit.
   build:
     runs-on: ubuntu-latest
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-      - run: cargo install --locked --path . --root tool
+      - name: Install the program
+        env:
+          ADDRESS: ${{ vars.SPLITBRAIN_GIT }}
+          REV: ${{ vars.SPLITBRAIN_REV }}
+        run: |
+          # shellcheck disable=SC1003,SC1112,SC2016,SC2088
+          program=%PROGRAM%
+          if [[ -n "$ADDRESS" ]]; then
+            cargo install --locked --git "$ADDRESS" ${REV:+--rev "$REV"} --root tool "$program"
+          elif ! cargo install --locked --path . --bin "$program" --root tool; then
+            echo "::error::this repository does not build $program: set the variable SPLITBRAIN_GIT to one that does"
+            exit 2
+          fi
       - uses: actions/upload-artifact@v6
         with:
           name: tool
@@ -19,6 +34,7 @@ jobs:
   shard:
     needs: build
     runs-on: ubuntu-latest
+    timeout-minutes: %MINUTES%
     strategy:
       fail-fast: false
       matrix:
@@ -32,7 +48,7 @@ jobs:
 %PREPARE%      - env:
           SHARD: ${{ matrix.shard }}
         run: |
-          # shellcheck disable=SC1003,SC1112,SC2016,SC2088
+%SEEDS%          # shellcheck disable=SC1003,SC1112,SC2016,SC2088
           chmod +x tool/bin/* && %TASK%
       - if: always()
         uses: actions/upload-artifact@v6
@@ -45,6 +61,7 @@ jobs:
     needs: [build, shard]
     if: ${{ !cancelled() && needs.build.result == 'success' }}
     runs-on: ubuntu-latest
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
       - uses: actions/download-artifact@v7
@@ -64,7 +81,7 @@ jobs:
         run: |
           mkdir "$RUNNER_TEMP/report"
           find . -type f -newer "$RUNNER_TEMP/start" -exec cp --parents -t "$RUNNER_TEMP/report" {} +
-      - if: always()
+%KEEP%      - if: always()
         uses: actions/upload-artifact@v6
         with:
           name: report

@@ -89,7 +89,7 @@ impl<'a> Rounds<'a> {
     pub fn merge(mut self, journal: &mut Journal) -> Hunt<'static> {
         while let Some(seed) = journal.next_recorded().filter(|_| !self.stop.interrupted.load(Relaxed)) {
             if let Some(record) = self.recorded(journal, seed) {
-                self.hunt.add(self.strategy, record);
+                self.hunt.add(self.strategy, seed, record);
             }
         }
         self.hunt
@@ -136,7 +136,7 @@ impl<'a> Rounds<'a> {
         };
 
         let is_last = self.stop.follows(&record);
-        self.hunt.add(self.strategy, record);
+        self.hunt.add(self.strategy, seed, record);
         !is_last
     }
 

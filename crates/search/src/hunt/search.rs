@@ -5,10 +5,10 @@ use super::plans::Plans;
 use super::rounds::{Rounds, Stop};
 use super::servers::Servers;
 use super::strategy::Strategy;
-use super::{Candidate, Found, Hunt};
+use super::{Candidate, Covered, Found, Hunt};
 use rayon::prelude::*;
 use splitbrain_results::{Journal, Shard};
-use splitbrain_scenario::SeedRange;
+use splitbrain_scenario::{Seed, SeedRange};
 use std::sync::atomic::Ordering::Relaxed;
 
 /// All that a hunt depends on, except its seeds.
@@ -19,6 +19,8 @@ pub struct Search<'a> {
     pub is_guided: bool,
     /// Selects the strategy for real servers.
     pub servers: Option<ForServers>,
+    /// The hunts that this one continues.
+    pub earlier: Option<&'a Covered>,
     /// When the hunt ends early.
     pub stop: Stop<'a>,
 }
@@ -47,16 +49,22 @@ impl Search<'_> {
     }
 
     fn strategy(&self, shard: Shard, seeds_of_shard: u64) -> Box<dyn Strategy + '_> {
-        let shard = shard.number as usize - 1;
         match self.servers {
-            Some(roles) => Box::new(Servers::new(self.candidates, roles, shard)),
-            None => Box::new(Plans::new(self.candidates, self.is_guided, shard, seeds_of_shard)),
+            Some(roles) => Box::new(Servers::new(self.candidates, roles, shard, self.earlier)),
+            None => Box::new(Plans::new(self.candidates, self.is_guided, shard.number as usize - 1, seeds_of_shard)),
         }
     }
 
     /// Finds out which features have never acted, unless runs are missing or there is a new failure to report.
     fn conclude(&self, mut hunt: Hunt<'static>, strategy: &dyn Strategy, is_whole: bool) -> Hunt<'static> {
+        hunt.covered = self.earlier.map(|earlier| Covered {
+            hunts: earlier.hunts.saturating_add(1),
+            seeds: earlier.seeds.saturating_add(hunt.count),
+            last_seed: earlier.last_seed.map(|Seed(seed)| seed).max(hunt.last_seed).map(Seed),
+            ..earlier.clone()
+        });
         strategy.conclude(&mut hunt);
+
         let is_known = |found: &Found| self.stop.known.iter().any(|known| known.accounts_for(&found.kind()));
         if is_whole && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
             let swarms = swarms(self.candidates);

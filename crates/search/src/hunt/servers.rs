@@ -9,6 +9,7 @@
 //! | `shares` | the kind of the next run |
 //! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
 //! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
+//! | `earlier` | what one hunt hands on to the next |
 //! | `names` | the places that differ only in a generated name |
 //! | `faults`, `pairs`, `branch` | the faults to try at a place; their tries so far; the run that tries one |
 //! | `execution` | one run, and those that check its result |
@@ -23,6 +24,7 @@ mod control;
 mod corpus;
 mod coverage;
 mod crash_states;
+mod earlier;
 mod execution;
 mod faults;
 mod mutation;
@@ -34,16 +36,17 @@ mod steps;
 use super::cause::{Cause, Severity};
 use super::job::{Job, RunResult};
 use super::strategy::{Strategy, pick};
-use super::{Candidate, ForServers, Found, Hunt};
+use super::{Candidate, Covered, ForServers, Found, Hunt};
 use alarms::Alarms;
 use cluster::Cluster;
 use corpus::{Corpus, CoverageEntry};
 use serde_json::json;
 use shares::{Episodes, Shares, Turn};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::places::PlaceId;
 use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_results::Record;
+use splitbrain_results::{Record, Shard};
 use splitbrain_scenario::Runnable;
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
@@ -52,6 +55,8 @@ use steps::{Form, Step};
 pub(crate) use calls::Calls;
 pub(super) use coverage::Coverage;
 pub(crate) use coverage::Name;
+pub(super) use earlier::CoveredByServers;
+pub use earlier::Totals;
 pub(super) use mutation::Mutation;
 
 /// The unit of all times that the hunt draws, so that commands and files stay readable.
@@ -108,27 +113,38 @@ pub(super) struct Servers<'a> {
 }
 
 impl<'a> Servers<'a> {
-    pub fn new(candidates: &'a [Candidate], roles: ForServers, shard: usize) -> Self {
+    pub fn new(candidates: &'a [Candidate], roles: ForServers, shard: Shard, earlier: Option<&Covered>) -> Self {
         let cluster = Cluster::of(candidates, roles.short);
+        let Covered { seeds, servers: earlier, .. } = earlier.cloned().unwrap_or_default();
+
         // A shard gets to few plans, so each begins with another one.
         let mut plans = useful_plans(candidates, roles);
-        plans.rotate_left(shard % plans.len().max(1));
-        let episodes = cluster.first_episodes();
+        plans
+            .make_contiguous()
+            .compact_sort_by_key(|plan| (earlier.plans.get(&candidates[*plan].plan).copied(), *plan));
+        plans.rotate_left((shard.number as usize - 1) % plans.len().max(1));
+
+        let (tried, mut untried): (Vec<_>, Vec<_>) =
+            cluster.first_episodes().into_iter().partition(|steps| earlier.episodes.contains(steps));
+        // Once all have had a run, each hunt goes on with another one.
+        let turns = tried.len() + if untried.is_empty() { (seeds % (2 * tried.len() as u64)) as usize } else { 0 };
+        let episodes = Episodes::new([&tried[..], &untried].concat(), turns);
+        untried.retain(|steps| !steps.is_empty());
 
         Servers {
             candidates,
             roles,
             cluster,
             plans,
-            untried: episodes[1..].to_vec(),
-            episodes: Episodes::new(episodes),
-            corpus: Corpus::default(),
+            untried,
+            episodes,
+            corpus: Corpus::continuing(&earlier.places, shard),
             known: SortedMap::new(),
             shares: Shares::default(),
             turns: VecDeque::new(),
             alarms: Alarms::default(),
             cold_starts: Mutex::default(),
-            is_first_shard: shard == 0,
+            is_first_shard: shard.number == 1,
             runs: 0,
             boot_seed: 0,
             ordinary_seed: None,
@@ -302,6 +318,15 @@ impl Strategy for Servers<'_> {
     fn conclude(&self, hunt: &mut Hunt<'static>) {
         hunt.never_hit = self.corpus.never_hit();
         hunt.cold_starts = self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).iter().cloned().collect();
+
+        let Some(Covered { servers, .. }) = &mut hunt.covered else { return };
+        servers.places = self.corpus.for_next_hunt(&self.cluster);
+        servers.episodes = self.cluster.first_episodes();
+        servers.episodes.retain(|steps| !self.untried.contains(steps));
+        for (candidate, tally) in self.candidates.iter().zip(&hunt.tallies).filter(|(_, tally)| tally.seeds > 0) {
+            let seeds = servers.plans.entry(candidate.plan.clone()).or_default();
+            *seeds = seeds.saturating_add(tally.seeds);
+        }
     }
 }
 

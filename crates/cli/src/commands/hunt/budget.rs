@@ -22,10 +22,22 @@ pub struct Budget {
 }
 
 impl Budget {
-    pub fn of(HuntArgs { seeds, time, spread, .. }: &HuntArgs, opened: &Opened, invocation: Invocation) -> Budget {
-        // Shards must agree on their seeds, so they have no limit in time.
-        let is_merge = matches!(invocation, Invocation::Merge(..));
-        let is_spread = is_merge || spread.results.is_some() || spread.on.is_some() || spread.emit.is_some();
+    /// Without `--seeds`, the hunt begins at `first`.
+    pub fn of(
+        HuntArgs { seeds, time, spread, .. }: &HuntArgs,
+        opened: &Opened,
+        first: u64,
+        invocation: Invocation,
+    ) -> Budget {
+        // The coverage may have moved on since the shards have read it.
+        if let (Invocation::Merge(folder, _), None) = (invocation, seeds)
+            && let [seeds] = folder.campaign.parts[..]
+        {
+            return Budget { seeds, time: *time };
+        }
+
+        // A merge needs all seeds of its shards, unless the user has set a time.
+        let is_spread = spread.results.is_some() || spread.on.is_some() || spread.emit.is_some();
         let usual_time = opened.ready.kind().hunt_time;
         let (count, time) = match time {
             Some(_) => (1_000_000_000, *time),
@@ -33,7 +45,7 @@ impl Budget {
             None if is_spread => (300, None),
             None => (1000, usual_time),
         };
-        Budget { seeds: seeds.unwrap_or(SeedRange { first: 0, last: count - 1 }), time }
+        Budget { seeds: seeds.unwrap_or(SeedRange { first, last: first.saturating_add(count - 1) }), time }
     }
 }
 

@@ -4,8 +4,8 @@ use crate::shared::executables;
 use splitbrain_core::node::Digest;
 use splitbrain_experiment::Identity;
 use splitbrain_report::json::ENGINE;
-use splitbrain_results::jobs::Job;
-use splitbrain_results::{Campaign, Input};
+use splitbrain_results::jobs::{Job, Nightly};
+use splitbrain_results::{Campaign, Input, Shard, Survey};
 use splitbrain_scenario::{Runnable, Scenario, SeedRange};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -22,6 +22,8 @@ pub(crate) struct Work<'w> {
     pub stops: Stops,
     /// Whether the user wants JSON.
     pub json: bool,
+    /// What a workflow needs to know about a hunt.
+    pub nightly: Option<Nightly>,
 }
 
 /// The seeds of one scenario, or of one point of a chart.
@@ -34,7 +36,7 @@ pub(crate) struct Part<'w> {
     pub scenario: Option<&'w Scenario>,
 }
 
-/// Whether failures end the work early.
+/// What ends the work early.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Stops {
     #[default]
@@ -43,6 +45,8 @@ pub(crate) enum Stops {
     EachShard,
     /// It depends on the failures of all shards.
     Somewhere,
+    /// Each shard ends when its time is over, so a merge takes what they have got to.
+    InTime,
 }
 
 /// Returns a file that the command has read under this name.
@@ -59,6 +63,13 @@ fn portable_name(path: &Path) -> String {
 }
 
 impl Work<'_> {
+    /// Returns the shards that lack seeds, each with their number.
+    pub(super) fn missing(&self, survey: &Survey) -> Vec<(Shard, u128)> {
+        let mut missing = survey.missing(self.stops == Stops::EachShard);
+        missing.retain(|(shard, _)| self.stops != Stops::InTime || !survey.has_begun(*shard));
+        missing
+    }
+
     /// Tells a job what the nodes need from their machine.
     pub(super) fn add_requirements(&self, job: &mut Job) {
         let mut programs = BTreeSet::new();
@@ -67,6 +78,7 @@ impl Work<'_> {
             programs.extend(ready.harness().executables.iter().map(|path| portable_name(path)));
         }
         job.programs = programs.into_iter().collect();
+        job.nightly.clone_from(&self.nightly);
     }
 
     pub(super) fn campaign(&self, command: Vec<String>) -> Campaign {

@@ -1,6 +1,8 @@
 //! All places that a hunt has covered, with runs that reach them. Each pair of a place and a fault gets one try before
 //! any gets a second, and rare places come first. A branch whose failpoint has not struck is no try.
 
+mod handover;
+
 use super::calls::Stake;
 use super::cluster::Cluster;
 use super::coverage::{Coverage, CoveredPlace, InjectionPoint, InjectionPoints};
@@ -11,6 +13,7 @@ use super::steps::Step;
 use crate::hunt::PlaceCount;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::{pick, rarity, weighted_index};
+use handover::Unseen;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::failpoints::FailpointAction;
 use splitbrain_core::node::places::{CallKind, PlaceId};
@@ -55,6 +58,12 @@ struct PlaceState {
     /// The shortest episode with which a short run has reached it with data, and the number of such runs.
     steps: Vec<Step>,
     short_runs: u64,
+    /// That of the entries, or of those of an earlier hunt.
+    call: Option<CallKind>,
+    /// `None` once this hunt has reached it.
+    unseen: Option<Unseen>,
+    /// Whether it waits until the other places have had as many turns.
+    is_for_other_shard: bool,
 }
 
 /// What a run needs to know about a place.
@@ -123,6 +132,10 @@ impl PlaceState {
         self.entries.front().map(|entry| Class::of(entry.points.own.call))
     }
 
+    fn pairs(&self, cluster: &Cluster) -> usize {
+        self.call.map_or(0, |call| Class::of(call).faults(cluster).count())
+    }
+
     fn progress(&self, cluster: &Cluster) -> Option<Progress> {
         let class = self.class()?;
         let possible =
@@ -181,6 +194,7 @@ impl PlaceState {
             return;
         }
 
+        self.call = Some(entry.points.own.call);
         self.entries.push_front(entry);
         if self.entries.len() > ENTRIES_MAX {
             // The only entry for its circumstances stays.
@@ -192,22 +206,27 @@ impl PlaceState {
 }
 
 impl Corpus {
+    /// Iterates over the places that this hunt has reached.
+    fn seen(&self) -> impl Iterator<Item = (&PlaceId, &PlaceState)> {
+        self.places.iter().filter(|(_, state)| state.unseen.is_none())
+    }
+
+    /// The failpoints of earlier hunts count too.
     pub fn count(&self, cluster: &Cluster) -> PlaceCount {
-        let classes = self.places.values().filter_map(PlaceState::class);
-        let tries = self.places.values().flat_map(|state| state.tries);
+        let tries = self.seen().flat_map(|(_, state)| state.tries);
         PlaceCount {
-            seen: self.places.len(),
-            hit: self.injected.len(),
+            seen: self.seen().count(),
+            hit: self.seen().filter(|(place, _)| self.injected.contains(place)).count(),
             branches: self.branches,
-            pairs: classes.map(|class| class.faults(cluster).count()).sum(),
-            pairs_tried: Some(tries.filter(|tries| tries.has_struck).count()),
+            pairs: self.seen().map(|(_, state)| state.pairs(cluster)).sum(),
+            pairs_tried: Some(tries.filter(|tries| tries.has_struck()).count()),
             crash_states: self.crash_states,
         }
     }
 
     /// Describes the places at which no failpoint has struck, with those that change the disk first.
     pub fn never_hit(&self) -> Vec<String> {
-        let mut missed = Vec::from_iter(self.places.iter().filter(|(place, _)| !self.injected.contains(place)));
+        let mut missed = Vec::from_iter(self.seen().filter(|(place, _)| !self.injected.contains(place)));
         missed.compact_sort_by_key(|(_, state)| {
             let changes_disk = state.class().is_some_and(Class::changes_disk);
             (state.entries.is_empty(), !changes_disk, state.stake == Stake::Nothing, state.summary.runs)
@@ -221,11 +240,14 @@ impl Corpus {
     }
 
     pub fn coverage_entries(&self) -> SortedMap<PlaceId, CoverageEntry> {
-        self.places.iter().map(|(place, state)| (*place, state.summary)).collect()
+        self.seen().map(|(place, state)| (*place, state.summary)).collect()
     }
 
     /// Returns whether the run has reached a new place.
     pub fn add(&mut self, job: &Job, coverage: &Coverage, has_passed: bool) -> bool {
+        for CoveredPlace { place, about, .. } in &coverage.places {
+            about.iter().for_each(|name| self.recognise(*place, name));
+        }
         self.injected.extend(coverage.injections.iter().map(|injection| injection.place));
         self.branches += u64::from(job.prefix().is_some());
         self.crash_states += coverage.restarts.count;
@@ -242,6 +264,7 @@ impl Corpus {
 
         for CoveredPlace { place, points, about } in &coverage.places {
             let state = self.places.entry(*place).or_default();
+            state.unseen = None;
             about.iter().for_each(|about| state.about.clone_from(about));
             let Some(points) = points.clone() else { continue };
             state.summary.runs += 1;
@@ -274,8 +297,9 @@ impl Corpus {
     /// Chooses a place and a fault for a branch, unless the corpus is empty.
     pub fn next_target(&mut self, cluster: &Cluster, draws: &mut Stream) -> Option<Target<'_>> {
         let all = self.places.iter().filter_map(|(place, state)| Some((*place, state, state.progress(cluster)?)));
-        let round = all.clone().map(|(.., progress)| progress.round).min()?;
-        let due = Vec::from_iter(all.filter(|(.., progress)| progress.round == round));
+        let urgency = |(_, state, progress): &(_, &PlaceState, Progress)| (progress.round, state.is_for_other_shard);
+        let first @ (round, _) = all.clone().map(|it| urgency(&it)).min()?;
+        let due = Vec::from_iter(all.filter(|it| urgency(it) == first));
 
         let exists = |class: &Class| due.iter().any(|(.., progress)| progress.class == *class);
         let (turn, class) = TURNS.into_iter().enumerate().cycle().skip(self.turn).find(|(_, class)| exists(class))?;
@@ -297,7 +321,7 @@ impl Corpus {
 
     /// Chooses an episode that has made a server do something rare to its files, such as installing a snapshot.
     pub fn rare_episode(&self, draws: &mut Stream) -> Option<Vec<Step>> {
-        let weight = |state: &PlaceState| match state.class() {
+        let weight = |state: &PlaceState| match state.call.map(Class::of) {
             Some(Class::Metadata | Class::Sync) if !state.steps.is_empty() => rarity(state.short_runs),
             _ => 0,
         };

@@ -20,13 +20,13 @@ pub struct Aim {
 }
 
 /// The branches for one pair, or for one kind of alarm.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(from = "[u16; 2]", into = "[u16; 2]")]
 pub struct Tries {
     /// With those whose results are due.
     chosen: u32,
+    struck: u32,
     missed: u32,
-    /// Only then does the report count the pair.
-    pub has_struck: bool,
 }
 
 impl Tries {
@@ -36,12 +36,30 @@ impl Tries {
         self.chosen.saturating_sub(self.missed.min(RETRIES_MAX))
     }
 
+    /// Only then does the report count the pair.
+    pub fn has_struck(self) -> bool {
+        self.struck > 0
+    }
+
     pub fn begin(&mut self) {
         self.chosen += 1;
     }
 
     pub fn end(&mut self, has_struck: bool) {
-        self.has_struck |= has_struck;
-        self.missed += u32::from(!has_struck);
+        if has_struck { self.struck += 1 } else { self.missed += 1 }
+    }
+}
+
+/// A file has only the branches that have ended.
+impl From<Tries> for [u16; 2] {
+    fn from(Tries { struck, missed, .. }: Tries) -> Self {
+        [struck, missed].map(|count| u16::try_from(count).unwrap_or(u16::MAX))
+    }
+}
+
+impl From<[u16; 2]> for Tries {
+    fn from(counts: [u16; 2]) -> Self {
+        let [struck, missed] = counts.map(u32::from);
+        Tries { chosen: struck + missed, struck, missed }
     }
 }

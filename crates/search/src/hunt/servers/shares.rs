@@ -63,8 +63,9 @@ pub struct Episodes<T> {
 }
 
 impl<T: Clone> Episodes<T> {
-    pub fn new(basic: Vec<T>) -> Self {
-        Episodes { basic, count: 0 }
+    /// Begins after `count` turns.
+    pub fn new(basic: Vec<T>, count: usize) -> Self {
+        Episodes { basic, count }
     }
 
     /// Returns `None` if it is the turn of a random episode.
@@ -84,7 +85,7 @@ mod tests {
 
     #[test]
     fn the_basic_episodes_come_first_and_then_in_every_second_run() {
-        let mut episodes = Episodes::new(vec!['a', 'b', 'c']);
+        let mut episodes = Episodes::new(vec!['a', 'b', 'c'], 0);
         assert_eq!(String::from_iter((0..11).map(|_| episodes.next_basic().unwrap_or('?'))), "abca?b?c?a?");
     }
 
