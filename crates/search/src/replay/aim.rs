@@ -59,21 +59,22 @@ impl<'a> Aim<'a> {
         probe
     }
 
-    /// Returns the scenario with its failpoint at a call of the stored place, and at a neighbour of such a call.
+    /// Returns the scenario with its failpoint at two calls of the stored place, and at a neighbour of one of them.
     pub fn variants(&self, calls: &Calls, draws: &mut Stream) -> Vec<(Move, ScenarioFile)> {
         // An edit can rename the function, or replace the call.
         let [named, without_function, nearby, on_any_file] = forms(self.failpoint);
         let mut widening = [&named, &without_function, &nearby].into_iter().map(|form| self.matches(form, calls));
         let Some(anchors) = widening.find(|anchors| !anchors.is_empty()) else { return Vec::new() };
 
-        let anchor = |draws: &mut Stream| match draws.below(2) {
-            0 => calls.choose(&anchors, draws),
-            _ => *anchors.iter().min_by_key(|it| calls.all[**it].time.0.abs_diff(self.time.0)).expect("there is one"),
-        };
-        let same = self.at_call(calls, anchor(draws), self.failpoint.clone());
+        let nearest =
+            *anchors.iter().min_by_key(|it| calls.all[**it].time.0.abs_diff(self.time.0)).expect("there is one");
+        let others = Vec::from_iter(anchors.iter().copied().filter(|it| *it != nearest));
+        let own =
+            Vec::from_iter([nearest].into_iter().chain((!others.is_empty()).then(|| calls.choose(&others, draws))));
 
         // Without functions, nothing tells which calls belong together.
-        let (anchor, work) = (anchor(draws), if nearby.function.is_some() { &nearby } else { &on_any_file });
+        let work = if nearby.function.is_some() { &nearby } else { &on_any_file };
+        let anchor = own[draws.below(own.len() as u64) as usize];
         let mut related = self.matches(work, calls);
         related.retain(|index| calls.all[*index].node == calls.all[anchor].node);
         let middle = related.partition_point(|index| *index < anchor);
@@ -89,7 +90,8 @@ impl<'a> Aim<'a> {
         }
 
         let how = Move { index: self.index, is_anywhere: false };
-        vec![(how, same), (how, self.at_call(calls, neighbour, varied))]
+        let all = own.into_iter().map(|call| (call, self.failpoint.clone())).chain([(neighbour, varied)]);
+        all.map(|(call, failpoint)| (how, self.at_call(calls, call, failpoint))).collect()
     }
 
     fn is_follow_up(&self, index: usize) -> bool {

@@ -77,14 +77,7 @@ impl Stored<'_> {
         };
         let run = |ready: &dyn Runnable, moved| self.judge(ready, seed, &ready.run(seed, false).summary, moved);
 
-        let own_start = stored.config.contains_key("boot_seed").then(|| load(stored.clone())).flatten();
-        let mut runs = vec![run(own_start.as_deref().unwrap_or(self.ready), None)];
-        if runs[0].shows(self.check) {
-            return runs;
-        }
-
-        let cut_short = ending_at_last_fault(stored).filter(|_| self.ready.kind().shrinks_by_time);
-        let mut variants = Vec::from_iter(cut_short.map(|file| (None, file)));
+        let (mut runs, mut variants) = (Vec::new(), Vec::new());
         if let Some(aim) = self.aim()
             && let Some(probe) = load(aim.probe())
         {
@@ -101,6 +94,12 @@ impl Stored<'_> {
             });
         }
 
+        if variants.is_empty() {
+            let own_start = stored.config.contains_key("boot_seed").then(|| load(stored.clone())).flatten();
+            runs.push(run(own_start.as_deref().unwrap_or(self.ready), None));
+            let cut_short = ending_at_last_fault(stored).filter(|_| self.ready.kind().shrinks_by_time);
+            variants.extend(cut_short.map(|file| (None, file)));
+        }
         for (moved, file) in variants {
             if runs.iter().any(|run| run.shows(self.check)) {
                 break;
