@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 pub use cache::Leftover;
 pub use heard::Heard;
-pub use on_disk::{Cut, CutPoint, Observer, Ran, Start};
+pub use on_disk::{Cut, CutPoint, Feed, Observer, Ran, Start};
 pub use splitbrain_supervisor::{Exit, await_machines};
 pub use streams::Streams;
 

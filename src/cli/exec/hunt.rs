@@ -8,8 +8,9 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::node::places::PlaceId;
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_host::disk::{FileSystem, Image};
-use splitbrain_host::exec::{Cut, CutPoint, Ending, Exec, Leftover, Observer, Ran, Start};
+use splitbrain_host::exec::{Cut, CutPoint, Ending, Exec, Feed, Leftover, Observer, Ran, Start, Streams};
 use splitbrain_host::log::short;
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{Break, Continue};
 use std::path::PathBuf;
@@ -125,7 +126,10 @@ pub(super) fn run(options: &Options, program: Exec) -> Result<u8, String> {
     let (name, setup) = (format!("`{}`", options.command[0].display()), setup.as_ref().map(shell).transpose()?);
 
     let mut hunt = Hunt { options, name, setup, program, check, effort: Effort::default() };
-    if let Err(Stop(code)) = options.all_seeds().try_for_each(|seed| hunt.try_seed(seed)) {
+    let streams = RefCell::new(Streams::new(false, say));
+    let outcome = options.all_seeds().try_for_each(|seed| hunt.try_seed(seed, Feed::Own(&streams)));
+    streams.into_inner().finish()?;
+    if let Err(Stop(code)) = outcome {
         return Ok(code);
     }
 
@@ -136,13 +140,15 @@ pub(super) fn run(options: &Options, program: Exec) -> Result<u8, String> {
 }
 
 impl Hunt<'_> {
-    fn try_seed(&mut self, seed: u64) -> Result<(), Stop> {
+    /// Only the program gets the `input`.
+    fn try_seed(&mut self, seed: u64, input: Feed) -> Result<(), Stop> {
         let file_system = self.options.hunt.file_system.unwrap_or_default();
-        let empty = Start { seed, time: Nanos::ZERO, folder: &Image::default(), file_system, input: &[] };
+        let empty = Start { seed, time: Nanos::ZERO, folder: &Image::default(), file_system, input: Feed::Bytes(&[]) };
         let prepared =
             self.setup.as_ref().map(|setup| self.must_succeed(setup, "the set-up", empty, None)).transpose()?;
         let start =
             prepared.as_ref().map_or(empty, |ran| Start { time: ran.time + BOOT, folder: &ran.folder, ..empty });
+        let start = Start { input, ..start };
 
         // The first run only lists the cuts.
         let mut known = Vec::new();
@@ -196,7 +202,8 @@ impl Hunt<'_> {
             return Err(stop(VACUOUS, &format!("{} {why}", self.name)));
         }
 
-        let at_end = Start { time: whole.time + BOOT, folder: &whole.folder, input: &whole.printed, ..start };
+        let at_end =
+            Start { time: whole.time + BOOT, folder: &whole.folder, input: Feed::Bytes(&whole.printed), ..start };
         self.must_succeed(&self.check, "the check", at_end, None)?;
 
         // The notes are the same for all seeds.
@@ -240,7 +247,7 @@ impl Hunt<'_> {
 
     /// Runs the check on one state. The cut is one of `count`.
     fn judge(&self, start: Start, (cut, count): (&Cut, usize), leftover: &Leftover) -> Result<(), Stop> {
-        let after = Start { time: cut.time + BOOT, folder: &leftover.folder, input: cut.printed, ..start };
+        let after = Start { time: cut.time + BOOT, folder: &leftover.folder, input: Feed::Bytes(cut.printed), ..start };
         let ran = launch(&self.check, "the check", after, None)?;
         let Some(how) = failure(&ran) else { return Ok(()) };
 

@@ -1,7 +1,7 @@
 //! Runs a program on a disk with a page cache, and stops it wherever the power could fail.
 
 use super::cache::{Cache, Leftover};
-use super::{Ending, Exec, Heard};
+use super::{Ending, Exec, Heard, Streams};
 use crate::disk::{FileSystem, Image};
 use crate::log::{Lines, Log, plain};
 use splitbrain_core::node::failpoints::{Armed, FailpointAction, Selector, SharedFailpoints, Side};
@@ -9,6 +9,7 @@ use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::places::{CallKind, Place};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_supervisor::{Channel, Machine, Output, Status, Supervisor};
+use std::cell::RefCell;
 use std::ops::ControlFlow;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -20,7 +21,15 @@ pub struct Start<'a> {
     pub time: Nanos,
     pub folder: &'a Image,
     pub file_system: FileSystem,
-    pub input: &'a [u8],
+    pub input: Feed<'a>,
+}
+
+/// The standard input of a program.
+#[derive(Clone, Copy)]
+pub enum Feed<'a> {
+    Bytes(&'a [u8]),
+    /// Our own, from its beginning. It is read only as far as a program asks for it, because it may never end.
+    Own(&'a RefCell<Streams>),
 }
 
 /// When the power fails.
@@ -72,6 +81,7 @@ pub struct Ran {
 struct Run<'a, 'o> {
     supervisor: Supervisor,
     machine: Arc<Machine>,
+    input: Feed<'a>,
     failpoints: SharedFailpoints,
     observer: Option<&'a mut Observer<'o>>,
     cache: Cache,
@@ -93,14 +103,20 @@ impl Exec {
             let machine = Arc::new(self.machine()?);
             machine.restore(&start.folder.0).map_err(|why| why.to_string())?;
             let mut supervisor = Exec::start(machine.clone(), start.seed, start.time, monitor.clone())?;
-            supervisor.give(start.input);
-            supervisor.end_input();
+            match start.input {
+                Feed::Bytes(bytes) => {
+                    supervisor.give(bytes);
+                    supervisor.end_input();
+                }
+                Feed::Own(streams) => _ = streams.borrow_mut().rewind(),
+            }
 
             let failpoints = SharedFailpoints::default();
             supervisor.expose(NodeId::new(0), &failpoints);
             let mut run = Run {
                 supervisor,
                 machine,
+                input: start.input,
                 failpoints,
                 observer: observer.as_mut(),
                 cache: Cache::new(start.folder, start.file_system, start.time),
@@ -140,6 +156,16 @@ impl Run<'_, '_> {
             }
 
             let due = match status {
+                Status::Waits(_)
+                    if let Feed::Own(streams) = self.input
+                        && self.supervisor.wants_input() =>
+                {
+                    match streams.borrow_mut().input() {
+                        [] => self.supervisor.end_input(),
+                        piece => self.supervisor.give(piece),
+                    }
+                    continue;
+                }
                 Status::Waits(due) => due.into_iter().chain(self.cache.end_of_next_sync()).min(),
                 Status::NeedsSpace => continue,
                 Status::Ended(exit) => {
