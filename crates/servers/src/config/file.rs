@@ -102,8 +102,8 @@ with_server! {
         /// Whether the servers keep their data on disk. If not, plans have no power failures.
         #[serde(default = "yes")]
         pub durable: bool,
-        /// Writes that were acknowledged at most this long before a power failure may be lost. `linearizable` is then
-        /// not checked.
+        /// Writes that were acknowledged at most this long before a power failure may be lost. `linearizable` then
+        /// judges each key only up to such a power failure.
         #[serde(default)]
         pub may_lose: Nanos,
         /// What a power failure can leave of data that was not synced.

@@ -5,6 +5,7 @@ use crate::config::Workload;
 use splitbrain_consistency::history::{BadLine, History};
 use splitbrain_consistency::transactions::Model;
 use splitbrain_consistency::workloads::{FINAL_READ, Options, Report, Workload as Checker, finals};
+use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_host::history::{self, Found, isolation_level};
@@ -72,6 +73,8 @@ impl Settings {
     /// Returns whether a check belongs to the workload.
     pub(super) fn applies(&self, check: &str) -> bool {
         let own: &[&str] = match self.workload {
+            // The oracle then judges `linearizable`, because a history does not say when the power has failed.
+            Workload::KeyValue if self.may_lose > Nanos::ZERO => &["replicas-agree"],
             Workload::KeyValue => &["linearizable", "replicas-agree"],
             Workload::ListAppend | Workload::RwRegister => &["commits-survive", "replicas-agree"],
             Workload::Set => &["set", "replicas-agree"],

@@ -1,13 +1,16 @@
 //! The checks after every step, and the search for lost writes at the end.
 
 use super::evidence::Evidence;
+use super::store::Store;
 use super::writes::{Call, Writes};
 use super::{Fact, Reply, Servers, Settings, operations};
 use serde_json::Value;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::family::{Invariant, invariant};
+use splitbrain_core::spec::history_check::Failure;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_families::store::linearizable::linearizable_check;
 
 pub const INVARIANTS: &[Invariant] = &[
     invariant(
@@ -119,7 +122,7 @@ impl Oracle<Servers> for Checks {
         let losses = self.writes.losses(self.healed.unwrap_or(self.now) + self.convergence);
 
         // Where it counts, `linearizable` reports the other cases, with better evidence.
-        let stands_alone = results.is_excepted("linearizable");
+        let stands_alone = results.is_excepted("linearizable") || self.may_lose > Nanos::ZERO;
 
         // No replica of such a store may lag, so a loss counts even if a later write has covered it.
         let restarts = self.starts.iter().skip(self.is_ready.len() - self.clients).filter(|_| !stands_alone);
@@ -148,6 +151,15 @@ impl Oracle<Servers> for Checks {
             results.check(WRITES_SURVIVE, write.map_or(Ok(()), |write| Err(self.evidence(write, loss.read))));
         }
         self.excuses.extend((excused > 0).then_some(("lost writes excused by may_lose", excused)));
+
+        if self.may_lose > Nanos::ZERO && !results.is_excepted("linearizable") {
+            let history = self.writes.history_before_loss(&self.power_failures, self.may_lose);
+            match (linearizable_check::<Store>(true).check)(&history).verdict {
+                Ok(()) => {}
+                Err(Failure::Violated(evidence, _)) => results.fail_as(VALUES_INTACT, "linearizable", evidence),
+                Err(Failure::Undecided(why)) => results.give_up(why),
+            }
+        }
     }
 
     fn sometimes(&self) -> Sometimes {
@@ -228,7 +240,7 @@ impl Checks {
             }
             Fact::Asserted { name, kind, failure: Some(failure), .. } => {
                 self.sometimes.note_property(name, *kind, Some(false));
-                // The user has not turned off the built-in check of this name, so it must not silence theirs.
+                // The built-in check of this name is off or weaker, which must not seem to hold for the user's.
                 let is_off = name == "durable-before-send" || name == "linearizable" && self.may_lose > Nanos::ZERO;
                 let name =
                     if is_off || RESERVED.contains(&name.as_str()) { &format!("{name} (own check)") } else { name };

@@ -1,7 +1,9 @@
 //! Finds the acknowledged writes that the final reads miss. This holds for stores that are not linearizable too.
 
+use super::store::Store;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::spec::history::{Event, History, Stage};
 use splitbrain_families::store::{Element, Key, Op, Reply};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -131,6 +133,33 @@ impl Writes {
         Vec::from_iter(loss.lost.iter().copied().filter(|write| !is_back(write))).into_iter()
     }
 
+    /// Returns the history of each key up to the first power failure that may have lost one of its writes.
+    pub fn history_before_loss(&self, power_failures: &[Nanos], may_lose: Nanos) -> History<Store> {
+        let (mut history, mut processes) = (Vec::new(), 0..);
+        for calls in self.by_key() {
+            let is_exposed = |call: &Call, failure: Nanos| {
+                !matches!(call.op, Op::Get(_))
+                    && call.asked <= failure
+                    && failure.saturating_sub(call.done_at()) < may_lose
+            };
+            let first = power_failures.iter().find(|failure| calls.iter().any(|call| is_exposed(call, **failure)));
+            let end = first.copied().unwrap_or(Nanos(u64::MAX));
+
+            for (call, process) in calls.into_iter().filter(|call| call.asked < end).zip(&mut processes) {
+                let event = |time, stage| Event { time, process, request: call.id, op: call.op, stage, rank: None };
+                let last = match &call.done {
+                    Some((time, _, reply)) if *time < end => event(*time, Stage::Ok(reply.clone())),
+                    _ if matches!(call.op, Op::Get(_)) => continue,
+                    _ => event(call.asked, Stage::Info),
+                };
+                history.extend([event(call.asked, Stage::Invoke), last]);
+            }
+        }
+        // Operations that touch count as concurrent.
+        history.compact_sort_by_key(|event| (event.time, !matches!(event.stage, Stage::Invoke), event.process));
+        history
+    }
+
     fn by_key(&self) -> impl Iterator<Item = Vec<&Call>> {
         let mut keys: BTreeMap<Key, Vec<&Call>> = BTreeMap::new();
         self.calls.values().for_each(|call| keys.entry(call.op.key()).or_default().push(call));
@@ -202,6 +231,18 @@ mod tests {
         assert_eq!(lost(&["put k1 1", "cas k1 1 2"], &[1]), ["cas k1 1 2"]);
         assert!(lost(&["put k1 1?", "put k1 2"], &[1]).is_empty());
         assert!(lost(&["put k1 1", "delete k1"], &[]).is_empty());
+    }
+
+    #[test]
+    fn a_history_ends_only_at_a_power_failure_that_may_lose_a_write_of_its_key() {
+        let mut writes = Writes::default();
+        for (text, sequence) in ["put k1 1", "get k1", "put k2 3", "get k1", "get k2"].into_iter().zip(1..) {
+            let (id, now) = (RequestId { client: ClientId::new(0), sequence }, Nanos(u64::from(sequence) * 10));
+            writes.asked(id, text.parse().unwrap(), now);
+            writes.answered(id, NodeId::new(0), &Outcome::Done(Reply::Written), now);
+        }
+        let judged = |may_lose| writes.history_before_loss(&[Nanos(35)], Nanos(may_lose)).len() / 2;
+        assert_eq!([5, 6, 25, 26].map(judged), [5, 4, 4, 3]);
     }
 
     #[test]

@@ -53,8 +53,8 @@ impl Protocol for Server {
         Vec::from_iter(config.has_clients().then(|| Need::of("servers", servers, majority)))
     }
 
-    fn not_guaranteed(config: &Config) -> Vec<&'static str> {
-        ["durable-before-send"].into_iter().chain((config.may_lose > Nanos::ZERO).then_some("linearizable")).collect()
+    fn not_guaranteed(_: &Config) -> Vec<&'static str> {
+        vec!["durable-before-send"]
     }
 
     fn survives_crashes(config: &Config) -> bool {
