@@ -91,6 +91,33 @@ fn a_fatal_signal_has_a_stack_however_it_comes() {
 }
 
 #[test]
+#[ignore = "needs a C compiler, Python, gdb and namespaces"]
+fn a_stack_has_only_true_frames_and_uses_a_separate_debug_file() {
+    let stack = |project: &Project| {
+        let report = project.expect("run s.json", 1, "dies of SIGSEGV");
+        let frames = report.lines().skip_while(|line| !line.starts_with("stack")).skip(1).take(5);
+        frames.map(|line| line.split_whitespace().next().unwrap().to_owned()).collect::<Vec<_>>().join(" ")
+    };
+    let project = crashing("unwinding", "-g -O2 -DFATAL=3 -DHOW=5", json!({}));
+    assert_eq!(stack(&project), "poke realigned between fail main");
+    let report = project.expect("inspect s.json -o out", 0, "  debug    ");
+    assert!(debug(&project, &report, "-ex 'p $_siginfo._sifields._sigfault.si_addr'").ends_with("0x18\n"));
+
+    let project = crashing("unwinding", "-g -O2 -fno-asynchronous-unwind-tables -DFATAL=3 -DHOW=5", json!({}));
+    assert_eq!(stack(&project), "poke realigned between fail main");
+    shell(
+        &project,
+        "objcopy --only-keep-debug server it.debug; objcopy --strip-all --add-gnu-debuglink=it.debug server",
+    );
+    assert_eq!(stack(&project), "poke realigned between fail main");
+
+    // The file of another build must not count.
+    shell(&project, "echo >>it.debug");
+    let report = project.expect("run s.json", 1, "server+0x");
+    assert!(!report.contains("crash.c") && !report.contains("in no file"), "{report}");
+}
+
+#[test]
 #[ignore = "needs a C compiler, Python and namespaces"]
 fn the_lines_of_a_stack_are_no_part_of_the_run() {
     let digest = |flags| {

@@ -128,3 +128,43 @@ fn the_cuts_at_a_place_spread_over_the_run() {
     hunt(&project, &with("2"), line, 0, "after 4 of 13 cuts at 2 places");
     hunt(&project, &with("3"), line, 1, "up to line 5");
 }
+
+#[test]
+#[ignore = "needs namespaces"]
+fn every_run_of_the_program_gets_the_input() {
+    let hunt = |then: &str| {
+        let store = format!("touch log; sync; while read -r line; do echo $line >>log; {then}; echo $line; done");
+        let check = "while read -r line; do grep -qx $line log || exit 1; done";
+        let line =
+            format!("printf 'a\\nb\\n' | splitbrain exec --hunt --seeds 0..2 --check '{check}' -- sh -c '{store}'");
+        super::shards::shell(&project("input").0, &line)
+    };
+    let (unsynced, synced) = (hunt(":"), hunt("sync"));
+    assert!(unsynced.code == 1 && unsynced.err.contains("which is `a`"), "{}", unsynced.err);
+    assert_eq!(synced.code, 0, "{}", synced.err);
+}
+
+/// The states are those that images of both file systems have.
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn what_bypasses_the_cache_is_durable_after_a_commit() {
+    let project = project("bypass");
+    std::fs::write(project.0.join("bypass.c"), include_str!("servers/inside/bypass.c")).unwrap();
+    shell(&project, "cc -Wall -Wextra -Werror -o bypass bypass.c");
+
+    for (how, expected, codes) in [
+        ("punch", "cmp -n 4096 a /dev/zero", [0, 0, 1]),
+        ("direct", "[ $(head -c 1 a) = N ]", [0, 0, 1]),
+        ("append", "[ $(tail -c 1 a) = N ]", [0, 0, 1]),
+        ("buffered", "[ $(head -c 1 a) = N ]", [1, 1, 1]),
+        ("sync", "[ -e t ]", [0, 0, 1]),
+        ("copy", "cmp a t", [1, 0, 1]),
+    ] {
+        let (setup, check) = ("head -c 8192 /dev/zero | tr '\\0' o >a", format!("! read _ || {expected}"));
+        for (file_system, code) in ["ext4", "xfs", "posix"].into_iter().zip(codes) {
+            let options = ["--file-system", file_system, "--setup", setup, "--check", &check];
+            hunt(&project, &options, &format!("./bypass {how}; echo done"), code, "");
+        }
+    }
+    project.expect("exec -- ./bypass unaligned", 0, "");
+}

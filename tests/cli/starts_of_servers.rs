@@ -2,6 +2,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use super::hunts_of_servers::{ledger, records};
+use super::inspection_of_servers::shell;
 use super::servers::Project;
 use serde_json::{Value, json};
 use splitbrain_scenario::{RunOptions, Scenario};
@@ -120,6 +121,30 @@ fn later_runs_use_the_snapshots_of_drivers_and_of_clusters() {
         assert_eq!(runs.each_ref().map(|run| run.observations.has_used_snapshot), [false, is_saved, false], "{name}");
         let results = BTreeSet::from_iter(runs.map(|run| (run.summary.digest, run.observations.places.work)));
         assert_eq!(results.len(), 1, "{name}");
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn a_snapshot_holds_a_state_or_is_refused() {
+    let project = Project::new("kernel states", "", json!({ "config": { "cluster_setup": "true" } }));
+    std::fs::write(project.0.join("state.c"), include_str!("servers/inside/state.c")).unwrap();
+    shell(&project, "cc -Wall -Wextra -Werror -o state state.c");
+
+    for (state, refused) in
+        [("flags", None), ("pipe", Some("fcntl")), ("pair", Some("setsockopt")), ("slack", Some("prctl"))]
+    {
+        let config = json!({
+            "command": [project.0.join("state"), state], "ready": { "log": "ready" }, "recovery": "2s", "boot_seed": 1,
+        });
+        let text = json!({ "protocol": "servers", "nodes": 1, "config": config, "run": { "for": "2s" } }).to_string();
+        let scenario = splitbrain_servers::entries()[0].load(Scenario::parse(&text, state, &[]).unwrap()).unwrap();
+
+        let [first, second] =
+            [(); 2].map(|()| scenario.run_with(3, RunOptions { snapshots: true, ..RunOptions::default() }));
+        assert_eq!(first.summary.digest, second.summary.digest, "{state}");
+        assert_eq!(second.observations.has_used_snapshot, refused.is_none(), "{:?}", first.observations.cold_starts);
+        assert!(refused.is_none_or(|call| first.observations.cold_starts.concat().contains(call)), "{state}");
     }
 }
 

@@ -133,7 +133,10 @@ impl fmt::Debug for Record {
             Record::Change { path, change, .. } => write!(f, "{} to its cache", change.describe(path)),
             Record::Sync { file: None, .. } => f.write_str("all files to its disk (sync)"),
             Record::Sync { file: Some(file), succeeds: false, .. } => write!(f, "{} in vain (fsync fails)", file.path),
-            Record::Sync { file: Some(Synced { path, extent: Extent::Range(bytes), .. }), .. } => {
+            Record::Sync {
+                file: Some(Synced { path, extent: Extent::Range(bytes) | Extent::RangeAndInode(bytes), .. }),
+                ..
+            } => {
                 write!(f, "the bytes {bytes:?} of {path} to its disk")
             }
             Record::Sync { file: Some(file), .. } => write!(f, "{} to its disk (fsync)", file.path),

@@ -79,7 +79,7 @@ impl Files {
     /// second sync succeeds without it (Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
     pub fn sync(&mut self, inode: Inode, extent: &Extent, succeeds: bool, time: Option<i128>) {
         match (&mut self.disk, extent) {
-            (Disk::Unordered(disk), Extent::Range(bytes)) if succeeds => {
+            (Disk::Unordered(disk), Extent::Range(bytes) | Extent::RangeAndInode(bytes)) if succeeds => {
                 disk.sync_range(inode, bytes.clone(), &self.cached)
             }
             (Disk::Unordered(disk), _) => disk.sync(inode, succeeds),

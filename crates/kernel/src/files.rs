@@ -59,6 +59,23 @@ pub enum Change {
     },
     /// Closes a file that has been truncated.
     Release(Inode),
+    /// Says that the latest change of these bytes has not waited in the page cache.
+    Bypass {
+        file: Inode,
+        bytes: Range<usize>,
+        route: Route,
+    },
+}
+
+/// How data gets past the page cache.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Route {
+    /// A write with `O_DIRECT` is with the device, so the flush of the next commit makes it durable.
+    Direct,
+    /// A hole is a change of the file's blocks, which goes to the journal.
+    Hole,
+    /// So is a copy that shares its blocks with the original. Only XFS makes one.
+    Shared,
 }
 
 /// What a program asks of its file system.
@@ -85,8 +102,10 @@ pub enum Extent {
     Whole,
     /// `fdatasync`.
     Data,
-    /// `msync`, and a write with `O_DSYNC` or `O_SYNC`: the pages with these bytes.
+    /// `msync`, and a write with `O_DSYNC`: the pages with these bytes.
     Range(Range<usize>),
+    /// A write with `O_SYNC`: those pages, and all that `fsync` covers of the inode.
+    RangeAndInode(Range<usize>),
 }
 
 /// The type and the permissions of a file, its target if it is a symbolic link, and its extended attributes.
@@ -112,6 +131,7 @@ impl Change {
             Change::Touch(_) => format!("the time of {path}"),
             Change::Reserve { end, .. } => format!("room for {end} bytes in {path}"),
             Change::Release(_) => format!("the closing of {path}"),
+            Change::Bypass { bytes, .. } => format!("that the bytes {bytes:?} of {path} bypass the write-back"),
         }
     }
 
@@ -120,7 +140,7 @@ impl Change {
         match self {
             Change::Write { file, .. } | Change::Resize { file, .. } => Some(*file),
             Change::Link { .. } | Change::Exchange(_) | Change::Attributes { .. } | Change::Touch(_) => None,
-            Change::Reserve { .. } | Change::Release(_) => None,
+            Change::Reserve { .. } | Change::Release(_) | Change::Bypass { .. } => None,
         }
     }
 
@@ -130,7 +150,7 @@ impl Change {
             Change::Link { from, to, .. } => [from.as_ref(), to.as_ref()],
             Change::Exchange([(one, _), (other, _)]) => [Some(one), Some(other)],
             Change::Write { .. } | Change::Resize { .. } | Change::Attributes { .. } | Change::Touch(_) => [None; 2],
-            Change::Reserve { .. } | Change::Release(_) => [None; 2],
+            Change::Reserve { .. } | Change::Release(_) | Change::Bypass { .. } => [None; 2],
         };
         names.into_iter().flatten().map(|(directory, _)| *directory)
     }
@@ -207,7 +227,7 @@ impl Tree {
                 let content = self.contents.entry(*file).or_default();
                 content.reserved = content.reserved.max(*end);
             }
-            Change::Touch(_) | Change::Release(_) => {}
+            Change::Touch(_) | Change::Release(_) | Change::Bypass { .. } => {}
         }
     }
 

@@ -228,7 +228,7 @@ impl Journal {
         }
 
         let pages = match extent {
-            Extent::Range(bytes) => bytes.start / PAGE..bytes.end.div_ceil(PAGE),
+            Extent::Range(bytes) | Extent::RangeAndInode(bytes) => bytes.start / PAGE..bytes.end.div_ceil(PAGE),
             Extent::Whole | Extent::Data => ALL,
         };
         let is_covered = |piece: &Piece| pages.contains(&piece.page());
@@ -241,7 +241,8 @@ impl Journal {
         let is_xfs = self.kind == Kind::Xfs;
         let state = self.state(inode);
         state.is_truncated &= !is_xfs;
-        let changed = if *extent == Extent::Whole { state.changed } else { state.data_changed };
+        let changed =
+            if matches!(extent, Extent::Whole | Extent::RangeAndInode(_)) { state.changed } else { state.data_changed };
         self.commit(changed);
 
         // New blocks and a new size become the last entries of the journal.

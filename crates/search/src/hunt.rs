@@ -134,6 +134,8 @@ pub struct Hunt<'r> {
     pub never_hit: Vec<String>,
     /// Sentences about the slow starts that no snapshot can replace.
     pub cold_starts: Vec<String>,
+    /// The seed of a run that a snapshot has changed.
+    pub changed_by_snapshot: Option<u64>,
     /// The checks that some runs have left out, because they had failed often.
     pub skipped_checks: Vec<String>,
     /// The indexes of the plans that mean nothing for the cluster.

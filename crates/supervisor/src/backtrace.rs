@@ -1,61 +1,66 @@
 //! The stacks of stopped threads, in words.
 
-use crate::binary::{self, Source};
+use crate::binary::{Details, Source};
 use crate::mappings::Mapping;
 use crate::memory::Memory;
 use crate::stack::{Code, Frame};
+use crate::unwind::{Frames, Unwinder};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
 use splitbrain_core::node::SortedMap;
+use std::cell::OnceCell;
 
 /// An endless recursion has thousands of frames.
 const DEPTH_MAX: usize = 64;
 
 /// Returns a line for each frame of each thread, with the innermost first. The threads belong to one process.
 pub fn of_threads(threads: &[Pid]) -> Vec<Vec<String>> {
-    let mut code = Code::with_interpreters(threads[0]);
-    let mut unwind = |thread: &Pid| match ptrace::getregs(*thread) {
-        Ok(registers) => code.unwind_whole(Memory(*thread), &registers, DEPTH_MAX + 1),
-        Err(_) => Vec::new(),
-    };
-    let stacks: Vec<Vec<u64>> = threads.iter().map(&mut unwind).collect();
-    let sources = sources(threads[0], &code, &stacks.concat());
+    let (code, mappings) = (Code::with_interpreters(threads[0]), Mapping::all(threads[0]));
 
-    let words = |stack: &Vec<u64>| {
-        let frames = stack.iter().take(DEPTH_MAX).flat_map(|address| lines(&code, *address, sources.get(address)));
+    // Each file is read at most once.
+    let files = Vec::from_iter(mappings.iter().map(|_| OnceCell::new()));
+    let details = |address: u64| {
+        let (mapping, file) = mappings.iter().zip(&files).find(|(mapping, _)| mapping.addresses.contains(&address))?;
+        file.get_or_init(|| Details::of(mapping, threads[0])).as_ref()
+    };
+
+    let unwind = |thread: &Pid| {
+        let unwinder = Unwinder { code: &code, mappings: &mappings, memory: Memory(*thread) };
+        ptrace::getregs(*thread).map(|registers| unwinder.frames(&registers, DEPTH_MAX, &details)).unwrap_or_default()
+    };
+    let stacks: Vec<Frames> = threads.iter().map(unwind).collect();
+
+    let mut sources: SortedMap<u64, Vec<Source>> = SortedMap::new();
+    for (mapping, file) in
+        mappings.iter().zip(&files).filter_map(|(mapping, file)| Some((mapping, file.get()?.as_ref()?)))
+    {
+        let within =
+            stacks.iter().flat_map(|stack| &stack.addresses).filter(|address| mapping.addresses.contains(address));
+        let (outer, inner): (Vec<u64>, Vec<u64>) =
+            within.filter_map(|at| Some((*at, code.frame(*at)?.address))).unzip();
+        sources.extend(outer.into_iter().zip(file.sources(&inner)));
+    }
+
+    let words = |Frames { addresses, is_whole }: &Frames| {
+        let frames = addresses.iter().flat_map(|at| lines(&code, *at, details(*at), sources.get(at)));
         let mut lines = without_repeats(frames.collect());
-        lines.extend((stack.len() > DEPTH_MAX).then(|| "… and further callers".to_owned()));
+        let rest = if addresses.len() == DEPTH_MAX { "… and further callers" } else { "… and unknown callers" };
+        lines.extend((!is_whole && !addresses.is_empty()).then(|| rest.to_owned()));
         lines
     };
     stacks.iter().map(words).collect()
 }
 
-/// Looks up all addresses, and reads each file only once.
-fn sources(thread: Pid, code: &Code, addresses: &[u64]) -> SortedMap<u64, Vec<Source>> {
-    let mut sources = SortedMap::new();
-    for mapping in Mapping::all(thread).into_iter().filter(|mapping| mapping.is_code) {
-        let within = addresses.iter().filter(|address| mapping.addresses.contains(address));
-        let frames = within.filter_map(|address| Some((*address, code.frame(*address)?)));
-        let (outer, inner): (Vec<u64>, Vec<u64>) =
-            frames.filter(|(_, frame)| frame.binary.has_lines).map(|(address, frame)| (address, frame.address)).unzip();
-
-        let bytes = mapping.on_host(thread).filter(|_| !inner.is_empty()).and_then(|path| std::fs::read(path).ok());
-        sources
-            .extend(outer.into_iter().zip(bytes.and_then(|bytes| binary::lines(&bytes, &inner)).unwrap_or_default()));
-    }
-    sources
-}
-
 /// Describes an instruction, as in `save at store.c:17`, or without lines as in `save in store`.
-fn lines(code: &Code, address: u64, sources: Option<&Vec<Source>>) -> Vec<String> {
+fn lines(code: &Code, address: u64, details: Option<&Details>, sources: Option<&Vec<Source>>) -> Vec<String> {
     let Some(Frame { binary, address }) = code.frame(address) else { return vec![format!("{address:#x}, in no file")] };
     let unknown = [Source::default()];
     let sources = sources.filter(|sources| !sources.is_empty()).map_or(&unknown[..], |sources| sources);
 
     let line = |(place, source): (usize, &Source)| {
         // Only the outermost function has a symbol, which also names its module.
-        let symbol =
-            binary.function_at(address).filter(|_| place + 1 == sources.len()).map(|function| function.symbol());
+        let function = binary.function_at(address).or_else(|| details?.function_at(address));
+        let symbol = function.filter(|_| place + 1 == sources.len()).map(|function| function.symbol());
         match (symbol.or(source.function.as_deref()).map(demangled), &source.line) {
             (Some(name), Some(line)) => format!("{name} at {line}"),
             (Some(name), None) => format!("{name} in {}", binary.name),

@@ -1,9 +1,11 @@
 //! An executable or a shared library: its functions, and the tables for unwinding their stacks.
 
+mod details;
 mod go;
 mod lines;
 
-pub use lines::{Source, find as lines};
+pub use details::Details;
+pub use lines::Source;
 
 use crate::mappings::Mapping;
 use elf::abi::{PF_X, PT_INTERP, PT_LOAD, STT_FUNC};
@@ -31,8 +33,6 @@ pub struct Binary {
     functions: Vec<Function>,
     /// The code from Go's compiler, which has frame pointers instead of tables.
     pub go_code: Range<u64>,
-    /// Whether it has debug information.
-    pub has_lines: bool,
     pub tables: ExplicitModuleSectionInfo<Arc<[u8]>>,
 }
 
@@ -91,7 +91,6 @@ impl Binary {
             code: file.segments()?.iter().filter(is_code).collect(),
             functions,
             go_code,
-            has_lines: section(&file, ".debug_line").is_some(),
             tables: ExplicitModuleSectionInfo {
                 eh_frame_svma,
                 eh_frame,
@@ -112,9 +111,13 @@ impl Binary {
     }
 
     pub fn function_at(&self, address: u64) -> Option<&Function> {
-        let after = self.functions.partition_point(|function| function.addresses.start <= address);
-        self.functions[..after].last().filter(|function| function.addresses.contains(&address))
+        function_at(&self.functions, address)
     }
+}
+
+fn function_at(functions: &[Function], address: u64) -> Option<&Function> {
+    let after = functions.partition_point(|function| function.addresses.start <= address);
+    functions[..after].last().filter(|function| function.addresses.contains(&address))
 }
 
 /// Returns the bytes from the path of an executable's dynamic loader on. The start of the file is enough.

@@ -5,9 +5,9 @@
 use crate::machine::CLOCK_FILE;
 use crate::mappings::Mapping;
 use crate::memory::Memory;
-use crate::thread;
 use crate::vdso::packed;
-use elf::abi::{EM_X86_64, ET_CORE, NT_AUXV, NT_FILE, NT_FPREGSET, NT_PRPSINFO, NT_PRSTATUS};
+use crate::{sys, thread};
+use elf::abi::{EM_X86_64, ET_CORE, NT_AUXV, NT_FILE, NT_FPREGSET, NT_PRPSINFO, NT_PRSTATUS, NT_SIGINFO};
 use elf::abi::{PF_R, PF_W, PF_X, PT_LOAD, PT_NOTE};
 use nix::sys::ptrace::{self, regset};
 use nix::unistd::Pid;
@@ -124,6 +124,9 @@ fn notes(threads: &[Pid], signal: i32, mappings: &[Mapping]) -> io::Result<Vec<u
         notes.extend(note(NT_PRSTATUS, &status(*thread, signal)?));
         if place == 0 {
             notes.extend(note(NT_PRPSINFO, &process_info(*thread)?));
+            if signal != 0 {
+                notes.extend(note(NT_SIGINFO, &sys::signal_information(*thread)?));
+            }
             notes.extend(note(NT_AUXV, &fs::read(format!("/proc/{thread}/auxv"))?));
             notes.extend(note(NT_FILE, &files(mappings)));
         }

@@ -14,7 +14,7 @@ use nix::libc::{S_IFDIR, S_IFIFO, S_IFLNK, S_IFMT, S_IFREG};
 use nix::sys::stat::fstat;
 use nix::unistd::{Whence, lseek};
 use splitbrain_core::node::Digest;
-use splitbrain_kernel::files::{Attributes, Change, Inode, Name, PAGE};
+use splitbrain_kernel::files::{Attributes, Change, Inode, Name, PAGE, Route};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, File, Permissions};
@@ -107,6 +107,12 @@ impl Journal {
             mapped.hashes.extend((page_of(offset)..end).step_by(PAGE).map(|page| (page, 0)));
         }
         self.changes.push((real, Change::Write { file: known.inode, offset: offset as usize, bytes }));
+    }
+
+    pub fn bypassed(&mut self, real: u64, bytes: Range<u64>, route: Route) {
+        let Some(known) = self.files.get(&real).filter(|_| !bytes.is_empty()) else { return };
+        let bytes = bytes.start as usize..bytes.end as usize;
+        self.changes.push((real, Change::Bypass { file: known.inode, bytes, route }));
     }
 
     pub fn resized(&mut self, real: u64, size: u64) {

@@ -72,6 +72,7 @@ mod tasks;
 mod thread;
 mod times;
 mod tracer;
+mod unwind;
 mod vdso;
 mod volatile;
 mod wake;

@@ -33,6 +33,8 @@ pub struct Program {
     pub first_process: Pid,
     pub entropy: Stream,
     pub guests: Guests,
+    /// Describes its first call that rules out a snapshot.
+    pub unsaved_call: Option<String>,
 
     pub tasks: Tasks,
     pub scheduler: Scheduler,
@@ -65,6 +67,7 @@ impl Program {
             first_process,
             entropy: random.part(0),
             guests: Guests::default(),
+            unsaved_call: None,
             tasks: Tasks::default(),
             scheduler: Scheduler::start(first_process, random.part(1), machine.options.preempts, &clock, now),
             hints: Hints::default(),

@@ -5,17 +5,21 @@
 //!
 //! | module | content |
 //! |---|---|
+//! | `allowed` | the calls that may precede it |
 //! | `model` | what the supervisor knows |
 //! | `process` | what the kernel knows about the process and its threads |
 //! | `regions`, `descriptors`, `trees` | its memory, its open files, and the machine's own file systems |
 //! | `store` | the bytes of the memory and the files |
 
+mod allowed;
 mod descriptors;
 mod model;
 mod process;
 mod regions;
 mod store;
 mod trees;
+
+pub(crate) use allowed::note_call;
 
 use crate::machine::{Command, Identity, Machine, Options, SavedMachine};
 use crate::program::Program;

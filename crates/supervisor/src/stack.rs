@@ -5,7 +5,7 @@ use crate::mappings::Mapping;
 use crate::memory::Memory;
 use framehop::x86_64::{CacheX86_64, UnwindRegsX86_64, UnwinderX86_64};
 use framehop::{FrameAddress, Unwinder};
-use nix::libc::{REG_RBP, REG_RIP, REG_RSP, user_regs_struct};
+use nix::libc::user_regs_struct;
 use nix::unistd::Pid;
 use splitbrain_kernel::files::PAGE;
 use std::ops::Range;
@@ -90,30 +90,6 @@ impl Code {
         addresses
     }
 
-    /// Returns the addresses of a thread and its callers, for people to read. It also passes handlers of signals, and a
-    /// jump to where no code is.
-    pub fn unwind_whole(&mut self, memory: Memory, registers: &user_regs_struct, depth: usize) -> Vec<u64> {
-        let mut stack = Stack { memory, start: None, page: [0; PAGE] };
-        let mut next = Some(FrameAddress::from_instruction_pointer(registers.rip));
-        let mut registers = UnwindRegsX86_64::new(registers.rip, registers.rsp, registers.rbp);
-
-        let mut addresses = Vec::new();
-        while let Some(current) = next.filter(|_| addresses.len() < depth) {
-            if current.is_return_address() && stack.ends_handler(current.address()) {
-                next = stack.leave_handler(&mut registers);
-                continue;
-            }
-
-            addresses.push(current.address_for_lookup());
-            next = match self.frame(current.address_for_lookup()) {
-                Some(_) => self.caller(current, &mut registers, &mut stack),
-                None if current.is_return_address() => None,
-                None => stack.pop(&mut registers).filter(|caller| self.frame(caller.address()).is_some()),
-            };
-        }
-        addresses
-    }
-
     fn caller(
         &mut self,
         of: FrameAddress,
@@ -147,30 +123,6 @@ impl Stack {
             self.start = Some(start);
         }
         self.page[offset..].first_chunk().copied().map(u64::from_le_bytes)
-    }
-
-    /// Returns whether the code at an address calls `rt_sigreturn`, as all C libraries write it.
-    fn ends_handler(&self, address: u64) -> bool {
-        const SIGRETURN: [u8; 9] = [0x48, 0xc7, 0xc0, 0x0f, 0, 0, 0, 0x0f, 0x05];
-        self.memory.read((address, SIGRETURN.len())).is_ok_and(|code| code == SIGRETURN)
-    }
-
-    /// Goes to the instruction that a signal has interrupted. The stack begins with its `ucontext_t`.
-    fn leave_handler(&mut self, registers: &mut UnwindRegsX86_64) -> Option<FrameAddress> {
-        const REGISTERS: u64 = 40;
-        let context = registers.sp();
-        let [rip, rsp, rbp] =
-            [REG_RIP, REG_RSP, REG_RBP].map(|index| self.word(context + REGISTERS + 8 * index as u64));
-
-        *registers = UnwindRegsX86_64::new(rip?, rsp?, rbp?);
-        Some(FrameAddress::from_instruction_pointer(rip?))
-    }
-
-    /// Goes to the caller of a function that has not run any instruction.
-    fn pop(&mut self, registers: &mut UnwindRegsX86_64) -> Option<FrameAddress> {
-        let caller = self.word(registers.sp())?;
-        registers.set_sp(registers.sp() + 8);
-        FrameAddress::from_return_address(caller)
     }
 
     /// Returns the return address of a frame, and goes to its caller.

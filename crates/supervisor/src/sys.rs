@@ -153,6 +153,14 @@ pub fn vector_registers(thread: Pid) -> nix::Result<Vec<u8>> {
     request_vector_registers(libc::PTRACE_GETREGSET, thread, &mut bytes).map(|size| bytes[..size].to_vec())
 }
 
+/// Returns the `siginfo_t` of the signal for which a thread has stopped.
+pub fn signal_information(thread: Pid) -> nix::Result<[u8; size_of::<libc::siginfo_t>()]> {
+    let mut bytes = [0; _];
+    let arguments = [libc::PTRACE_GETSIGINFO as usize, thread.as_raw() as usize, 0, bytes.as_mut_ptr() as usize, 0];
+    // SAFETY: the kernel writes one such structure.
+    unsafe { call(libc::SYS_ptrace, arguments) }.map(|_| bytes)
+}
+
 pub fn set_vector_registers(thread: Pid, bytes: &[u8]) -> nix::Result<()> {
     request_vector_registers(libc::PTRACE_SETREGSET, thread, &mut bytes.to_vec()).map(drop)
 }

@@ -1,6 +1,6 @@
 //! Every system call of Linux on x86-64, and what happens with it.
 
-use Treatment::{Passed, Refused, Simulated, Unsupported};
+use Treatment::{Noted, Passed, Refused, Simulated, Unsupported};
 use nix::errno::Errno;
 use nix::libc::{self, FIONREAD, MAP_ANONYMOUS, MAP_SHARED, PROT_WRITE};
 use seccompiler::SeccompCmpOp::{Eq, MaskedEq, Ne};
@@ -8,6 +8,7 @@ use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCondition, SeccompFilter, SeccompRule, TargetArch,
 };
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 /// What happens with a system call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,8 +17,10 @@ pub enum Treatment {
     Simulated,
     /// The supervisor answers with this error.
     Refused(Errno),
-    /// The kernel answers, and the thread does not stop.
+    /// The kernel answers, and the thread does not stop. A snapshot must hold all that such a call can set.
     Passed,
+    /// The kernel answers. The thread stops only so that the supervisor knows of a state that no snapshot holds.
+    Noted,
     /// The supervisor gives up.
     Unsupported,
 }
@@ -112,10 +115,8 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         tuxcall=184 security=185 lookup_dcookie=212 epoll_ctl_old=214 epoll_wait_old=215 vserver=236
     }
     Passed, "memory" {
-        mprotect=10 munmap=11 brk=12 mremap=25 mincore=27 madvise=28 mlock=149 mlock2=325 munlock=150 mlockall=151
-        munlockall=152 mbind=237 set_mempolicy=238 get_mempolicy=239 set_mempolicy_home_node=450 membarrier=324
-        pkey_mprotect=329 pkey_alloc=330 pkey_free=331 mseal=462 memfd_create=319 shmget=29 shmat=30 shmctl=31
-        shmdt=67
+        mprotect=10 munmap=11 brk=12 mremap=25 mincore=27 madvise=28 mlock=149 mlock2=325 munlock=150 munlockall=152
+        get_mempolicy=239 membarrier=324 mseal=462 memfd_create=319 shmat=30 shmdt=67
     }
     Passed, "files and folders" {
         lseek=8 sync_file_range=277 fadvise64=221 readahead=187 getdents=78 getdents64=217
@@ -134,10 +135,15 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         getpid=39 gettid=186 getppid=110 getpgrp=111 getpgid=121 setpgid=109 getsid=124 setsid=112 getuid=102
         geteuid=107 getgid=104 getegid=108 getresuid=118 getresgid=120 getgroups=115 setuid=105 setgid=106
         setreuid=113 setregid=114 setresuid=117 setresgid=119 setgroups=116 setfsuid=122 setfsgid=123 capget=125
-        capset=126 uname=63 getrlimit=97 setrlimit=160 prlimit64=302 getpriority=140 setpriority=141 ioprio_get=252
-        ioprio_set=251 sched_getparam=143 sched_setparam=142 sched_getscheduler=145 sched_setscheduler=144
-        sched_getattr=315 sched_setattr=314 sched_get_priority_max=146 sched_get_priority_min=147
-        sched_rr_get_interval=148 prctl=157 arch_prctl=158 set_tid_address=218 set_robust_list=273 get_robust_list=274
+        uname=63 getrlimit=97 setrlimit=160 prlimit64=302 getpriority=140 setpriority=141 ioprio_get=252
+        sched_getparam=143 sched_getscheduler=145 sched_getattr=315 sched_get_priority_max=146
+        sched_get_priority_min=147 sched_rr_get_interval=148 set_tid_address=218 set_robust_list=273
+        get_robust_list=274
+    }
+    Noted, "settings of the process and its memory" {
+        prctl=157 arch_prctl=158 capset=126 ioprio_set=251 sched_setparam=142 sched_setscheduler=144 sched_setattr=314
+        mlockall=151 mbind=237 set_mempolicy=238 set_mempolicy_home_node=450 pkey_mprotect=329 pkey_alloc=330
+        pkey_free=331 shmget=29 shmctl=31
     }
     Unsupported, "waits that the supervisor cannot see" {
         msgget=68 msgsnd=69 msgrcv=70 msgctl=71 mq_open=240 mq_unlink=241 mq_timedsend=242 mq_timedreceive=243
@@ -165,6 +171,19 @@ pub fn find(number: i64) -> (&'static str, Treatment) {
     ("unknown", Refused(Errno::ENOSYS))
 }
 
+/// The requests of `ioctl` that interpreters make for each descriptor. They set nothing but its flags.
+const FREQUENT_REQUESTS: [u64; 6] =
+    [libc::TCGETS, libc::TCGETS2, libc::TIOCGWINSZ, libc::FIOCLEX, libc::FIONCLEX, libc::FIONBIO];
+
+/// Returns whether a call has stopped only to be noted. `request` is its second argument.
+pub fn is_only_noted(number: i64, request: u64) -> bool {
+    static NOTED: LazyLock<Vec<i64>> = LazyLock::new(|| {
+        let groups = SYSTEM_CALLS.iter().filter(|(treatment, ..)| *treatment == Noted);
+        groups.flat_map(|(.., calls)| *calls).map(|(_, number)| *number).collect()
+    });
+    NOTED.contains(&number) || number == libc::SYS_ioctl && request as u32 != FIONREAD as u32
+}
+
 /// Returns the seccomp filter that stops a thread at each call that does not pass.
 pub fn filter() -> BpfProgram {
     let passed = SYSTEM_CALLS.iter().filter(|(treatment, ..)| *treatment == Passed).flat_map(|(.., calls)| *calls);
@@ -182,7 +201,8 @@ pub fn filter() -> BpfProgram {
         rule(vec![has(2, MaskedEq(code), 0), has(3, MaskedEq(shared), 0)]),
         rule(vec![has(3, MaskedEq(anonymous), anonymous)]),
     ];
-    rules.extend([(libc::SYS_mmap, harmless), (libc::SYS_ioctl, vec![rule(vec![has(1, Ne, FIONREAD)])])]);
+    let frequent = Vec::from_iter(FREQUENT_REQUESTS.map(|request| rule(vec![has(1, Eq, request)])));
+    rules.extend([(libc::SYS_mmap, harmless), (libc::SYS_ioctl, frequent)]);
 
     // Go's scheduler polls like this before each wait, which is a fifth of all calls of a server. The kernel knows the
     // answer. Other programs must stop, because they may poll in a loop that has no other call. They pass the

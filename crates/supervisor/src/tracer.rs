@@ -15,7 +15,7 @@ use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Pending, Process, Thread};
 use crate::watchdog::Watch;
-use crate::{autopsy, lifecycle, spin, sys};
+use crate::{autopsy, lifecycle, snapshot, spin, sys, table};
 use nix::errno::Errno;
 use nix::libc::{self, CLONE_THREAD, SIGSEGV, SIGSTOP, SIGTRAP, WIFSTOPPED, WSTOPSIG};
 use nix::sys::ptrace::{self, Options as Trace};
@@ -169,6 +169,11 @@ impl Tracee {
                 if maps_code(&registers) {
                     self.call = Some(registers);
                     self.after = After::Code;
+                    return Ok(Next::Continues);
+                }
+
+                snapshot::note_call(program, self.process, &registers);
+                if table::is_only_noted(registers.orig_rax as i64, registers.rsi) {
                     return Ok(Next::Continues);
                 }
 

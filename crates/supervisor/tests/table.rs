@@ -21,6 +21,7 @@ fn the_manual_lists_every_call() {
             Treatment::Simulated => "simulated".to_owned(),
             Treatment::Refused(error) => format!("simulated: fails with `{error:?}`"),
             Treatment::Passed => "passed through".to_owned(),
+            Treatment::Noted => "passed through; most prevent a snapshot".to_owned(),
             Treatment::Unsupported => "unsupported".to_owned(),
         };
         let names: Vec<&str> = calls.iter().map(|(name, _)| *name).collect();

@@ -78,6 +78,12 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     });
 
     session.sync()?;
+    if let Some(seed) = hunted.changed_by_snapshot {
+        warn_once(format!(
+            "a snapshot has changed a run of seed {seed}, so all later runs have started cold; earlier ones may \
+             have missed a failure"
+        ));
+    }
 
     if is_shard {
         hunted.filed = known.look_up(&hunted);

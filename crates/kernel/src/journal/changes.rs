@@ -1,7 +1,8 @@
 //! What each call of a program adds to the journal and to the dirty pages.
 
 use super::{Journal, Kind, Piece, Update, Writing};
-use crate::files::{Change, Inode, PAGE, Tree};
+use crate::files::{Change, Inode, PAGE, Route, Tree};
+use std::ops::Range;
 
 /// The longest tick of the clock from which files get their times, in nanoseconds (`HZ` is at least 100).
 const TICK: i128 = 10_000_000;
@@ -70,8 +71,22 @@ impl Journal {
             Change::Release(file) if std::mem::take(&mut self.state(*file).is_truncated) => {
                 self.begin_writing(*file, before.time, cached)
             }
-            Change::Release(_) | Change::Reserve { .. } => {}
+            Change::Bypass { file, bytes, route } if *route != Route::Shared || self.kind == Kind::Xfs => {
+                self.bypass(*file, bytes, *route)
+            }
+            Change::Release(_) | Change::Reserve { .. } | Change::Bypass { .. } => {}
         }
+    }
+
+    /// Lets the next commit make some pages durable.
+    fn bypass(&mut self, file: Inode, bytes: &Range<usize>, route: Route) {
+        // The edges of a hole are zeroed in the cache.
+        let pages = match route {
+            Route::Hole => bytes.start.div_ceil(PAGE)..bytes.end / PAGE,
+            Route::Direct | Route::Shared => bytes.start / PAGE..bytes.end.div_ceil(PAGE),
+        };
+        self.state(file).new_pages.retain(|page| !pages.contains(page));
+        self.log_written(file, self.now, pages, self.now);
     }
 
     /// `fdatasync` waits for a new name or count of links only on XFS, where it ignores nothing but times.

@@ -49,7 +49,7 @@ use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_results::{Record, Shard};
 use splitbrain_scenario::Runnable;
 use std::collections::VecDeque;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use steps::{Form, Step};
 
 pub(crate) use calls::Calls;
@@ -104,6 +104,8 @@ pub(super) struct Servers<'a> {
     alarms: Alarms,
     /// Chance decides which run learns one of these, so no result has them.
     cold_starts: Mutex<SortedSet<String>>,
+    /// The first seed whose run from a snapshot has differed from two cold ones. All later runs start cold.
+    changed_by_snapshot: OnceLock<u64>,
     is_first_shard: bool,
     runs: usize,
     /// The first seed of the runs that now share a start.
@@ -144,6 +146,7 @@ impl<'a> Servers<'a> {
             turns: VecDeque::new(),
             alarms: Alarms::default(),
             cold_starts: Mutex::default(),
+            changed_by_snapshot: OnceLock::new(),
             is_first_shard: shard.number == 1,
             runs: 0,
             boot_seed: 0,
@@ -316,6 +319,7 @@ impl Strategy for Servers<'_> {
     }
 
     fn conclude(&self, hunt: &mut Hunt<'static>) {
+        hunt.changed_by_snapshot = self.changed_by_snapshot.get().copied();
         hunt.never_hit = self.corpus.never_hit();
         hunt.cold_starts = self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).iter().cloned().collect();
 

@@ -45,7 +45,7 @@ pub fn find(bytes: &[u8], addresses: &[u64]) -> Option<Vec<Vec<Source>>> {
 }
 
 /// Go's linker compresses these sections by default.
-fn content<'a>(file: &Elf<'a>, name: &str) -> Option<Cow<'a, [u8]>> {
+pub fn content<'a>(file: &Elf<'a>, name: &str) -> Option<Cow<'a, [u8]>> {
     match file.section_data(&file.section_header_by_name(name).ok()??).ok()? {
         (bytes, None) => Some(bytes.into()),
         (bytes, Some(header)) if header.ch_type == ELFCOMPRESS_ZLIB => {

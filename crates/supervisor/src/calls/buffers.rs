@@ -9,9 +9,12 @@ impl Call {
     pub(super) fn buffers(&self) -> nix::Result<Vec<Buffer>> {
         let [_, address, length, ..] = self.arguments;
         match self.number {
-            libc::SYS_readv | libc::SYS_writev | libc::SYS_pwritev | libc::SYS_preadv2 | libc::SYS_pwritev2 => {
-                self.memory.buffers(address, length)
-            }
+            libc::SYS_readv
+            | libc::SYS_preadv
+            | libc::SYS_writev
+            | libc::SYS_pwritev
+            | libc::SYS_preadv2
+            | libc::SYS_pwritev2 => self.memory.buffers(address, length),
             libc::SYS_sendmsg | libc::SYS_recvmsg => {
                 self.memory.words(address).and_then(|[_, _, list, count]| self.memory.buffers(list, count))
             }

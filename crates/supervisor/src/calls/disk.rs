@@ -2,6 +2,7 @@
 
 use super::acts::name_in_folder;
 use super::call::{Action, After, Call, DONE, Handled, RUN};
+use super::direct;
 use super::io::{TRANSFER_MAX, collect};
 use crate::descriptor::{Descriptor, Descriptors, OpenFile};
 use crate::instructions;
@@ -19,7 +20,7 @@ use nix::libc::{self, FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_
 use nix::sys::stat::fstat;
 use nix::sys::uio::pwrite;
 use nix::unistd::{Whence, ftruncate, lseek, write};
-use splitbrain_kernel::files::{Extent, PAGE, Request, Synced};
+use splitbrain_kernel::files::{Extent, PAGE, Request, Route, Synced};
 use std::fs::File;
 use std::io;
 use std::ops::Range;
@@ -37,6 +38,8 @@ pub struct Files {
     pub has_space: Option<bool>,
     /// Whether a call waits for that answer.
     pub needs_space: bool,
+    /// Whether any descriptor has had `O_DIRECT`.
+    pub has_direct_io: bool,
     /// The last file of the host that the program has tried to open for writing.
     pub read_only_path: Option<String>,
     /// The paths in the data folder of the files that faults have damaged.
@@ -50,6 +53,7 @@ pub struct Files {
 /// The same in a snapshot, which is taken between two steps and before any fault.
 pub struct SavedFiles {
     syncs: u64,
+    has_direct_io: bool,
     read_only_path: Option<String>,
     seen: Vec<Identity>,
     /// A descriptor of each.
@@ -65,6 +69,7 @@ impl SavedFiles {
         };
         Files {
             syncs: self.syncs,
+            has_direct_io: self.has_direct_io,
             read_only_path: self.read_only_path.clone(),
             seen: self.seen.iter().copied().map(moved).collect(),
             rewritten: self.rewritten.iter().map(rewritten).collect(),
@@ -76,14 +81,21 @@ impl SavedFiles {
 impl Files {
     /// Returns `None` if a rewritten file is open without any of these descriptors.
     pub fn save(&self, descriptors: &Descriptors) -> Option<SavedFiles> {
-        let Files { syncs, has_space: _, needs_space: _, read_only_path, damaged: _, seen, rewritten } = self;
+        let Files { syncs, has_space: _, needs_space: _, has_direct_io, read_only_path, damaged: _, seen, rewritten } =
+            self;
         let number_of = |(_, life): &(Identity, Weak<()>)| {
             let is_it =
                 |it: &Descriptor| matches!(it, Descriptor::Private(open) if Rc::as_ptr(&open.life) == life.as_ptr());
             descriptors.numbered().find(|(_, descriptor)| is_it(descriptor)).map(|(number, _)| number)
         };
         let rewritten = rewritten.iter().map(number_of).collect::<Option<_>>()?;
-        Some(SavedFiles { syncs: *syncs, read_only_path: read_only_path.clone(), seen: seen.clone(), rewritten })
+        Some(SavedFiles {
+            syncs: *syncs,
+            has_direct_io: *has_direct_io,
+            read_only_path: read_only_path.clone(),
+            seen: seen.clone(),
+            rewritten,
+        })
     }
 
     /// Returns the number that replaces the real inode of such a file, which differs between runs.
@@ -180,6 +192,9 @@ pub fn on_file(program: &mut Program, call: &Call) -> Handled {
 }
 
 pub fn write_file(program: &mut Program, call: &Call, open: &OpenFile) -> Handled {
+    if call.woken_by.is_none() {
+        direct::check_write(program, call, open)?;
+    }
     let Some(size) = followed(&program.machine, open.identity, |known| known.size) else {
         modified(program, open, |_| Ok(()));
         return program.tasks.has_worked(call, RUN);
@@ -197,15 +212,32 @@ pub fn write_file(program: &mut Program, call: &Call, open: &OpenFile) -> Handle
         lseek(&open.file, 0, Whence::SeekEnd)?;
     }
 
-    let is_synchronous = flags & libc::O_DSYNC != 0 || call.has_vector_flag(libc::RWF_DSYNC | libc::RWF_SYNC);
-    match store(program, open, offset, call.gather(0, TRANSFER_MAX)?)? {
-        Action::Return(count @ 1..) if is_synchronous => {
-            let end = offset.map_or_else(|| lseek(&open.file, 0, Whence::SeekCur), |start| Ok(start as i64 + count))?;
-            *program.tasks.moved(call) = count as usize;
-            sync_file(program, call, open, Extent::Range((end - count) as usize..end as usize), count)
-        }
-        action => program.tasks.has_worked(call, Ok(action)),
+    let start = offset.map_or_else(|| lseek(&open.file, 0, Whence::SeekCur).map(|position| position as u64), Ok)?;
+    let count = match store(program, open, offset, call.gather(0, TRANSFER_MAX)?)? {
+        Action::Return(count @ 1..) => count,
+        action => return program.tasks.has_worked(call, Ok(action)),
+    };
+    if flags & libc::O_DIRECT != 0 {
+        bypassed(program, open, start..start + count as u64, Route::Direct);
     }
+
+    let bytes = start as usize..start as usize + count as usize;
+    let extent = if flags & libc::O_SYNC == libc::O_SYNC || call.has_vector_flag(libc::RWF_SYNC) {
+        Extent::RangeAndInode(bytes)
+    } else if flags & libc::O_DSYNC != 0 || call.has_vector_flag(libc::RWF_DSYNC) {
+        Extent::Range(bytes)
+    } else {
+        return program.tasks.has_worked(call, Ok(Action::Return(count)));
+    };
+    *program.tasks.moved(call) = count as usize;
+    sync_file(program, call, open, extent, count)
+}
+
+pub fn bypassed(program: &mut Program, open: &OpenFile, bytes: Range<u64>, route: Route) {
+    report(program, open.identity, program.clock.stamp(), |journal| {
+        journal.bypassed(open.identity.inode, bytes, route);
+        Ok(())
+    });
 }
 
 /// Writes at an offset, or else at the position of the file.
@@ -269,6 +301,7 @@ fn punch_hole(program: &mut Program, open: &OpenFile, range: Range<u64>) -> Hand
     modified(program, open, |journal| {
         for data in data_within(&File::open(path_of(&open.file))?, range.clone()) {
             journal.written(open.identity.inode, data.start, vec![0; (data.end - data.start) as usize]);
+            journal.bypassed(open.identity.inode, data, Route::Hole);
         }
         Ok(())
     });

@@ -2,8 +2,8 @@
 
 use super::call::{Action, After, Call, DONE, ERESTARTSYS, Handled, RUN, arguments, unsupported};
 use super::{
-    disk, files, futex, inputs, io, locks, names, poll, processes, semaphores, signalfd, sockets, splice, status,
-    streams, system, time, timers, words,
+    direct, disk, files, futex, inputs, io, locks, names, poll, processes, semaphores, signalfd, sockets, splice,
+    status, streams, system, time, timers, words,
 };
 use crate::autopsy;
 use crate::failpoints::Exposure;
@@ -70,7 +70,8 @@ pub fn before_read(program: &mut Program, exposure: &mut Exposure, index: usize)
     let pending = program.tasks.threads[index].call.expect("the thread has stopped before a call");
     let call = call_of(program, index, &pending.registers);
     program.tasks.threads[index].call = Some(Pending { began: Some(call.began), ..pending });
-    exposure.before_call(program, &call)
+    let refused = |program: &mut Program| direct::check_read(program, &call).err();
+    exposure.before_call(program, &call).or_else(|| refused(program).map(|error| Action::Return(-(error as i64))))
 }
 
 /// Handles the calls about time, threads, signals and the machine.
@@ -122,6 +123,7 @@ fn dispatch_io(program: &mut Program, call: &Call) -> Handled {
 
         libc::SYS_preadv2 if call.offset().is_none() => io::read(program, call),
         libc::SYS_pwritev2 if call.offset().is_none() => io::write(program, call),
+        libc::SYS_preadv2 => direct::check_read(program, call).and(RUN),
         libc::SYS_sendfile | libc::SYS_splice | libc::SYS_copy_file_range => splice::splice(program, call),
 
         libc::SYS_socket => sockets::create_socket(&mut program.sockets, call),
@@ -147,6 +149,10 @@ fn dispatch_io(program: &mut Program, call: &Call) -> Handled {
         libc::SYS_semop | libc::SYS_semtimedop | libc::SYS_semctl => semaphores::semaphores(&mut program.tasks, call),
         libc::SYS_epoll_ctl => poll::watch_descriptor(program, call),
         libc::SYS_statfs | libc::SYS_fstatfs => status::file_system(program, call),
+        libc::SYS_fcntl if call.arguments[1] as i32 == libc::F_SETFL => {
+            program.files.has_direct_io |= call.arguments[2] as i32 & libc::O_DIRECT != 0;
+            RUN
+        }
         libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => files::duplicate(&mut program.tasks, call),
         libc::SYS_readlink | libc::SYS_readlinkat => Ok(status::read_link(call)),
         libc::SYS_stat | libc::SYS_fstat | libc::SYS_lstat | libc::SYS_newfstatat => status::status(call),
@@ -204,7 +210,7 @@ pub fn finish(program: &mut Program, index: usize, registers: &user_regs_struct,
 fn by_table(number: i64) -> Handled {
     match table::find(number) {
         // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
-        (_, Treatment::Simulated | Treatment::Passed) => RUN,
+        (_, Treatment::Simulated | Treatment::Passed | Treatment::Noted) => RUN,
         (_, Treatment::Refused(error)) => Err(error),
         (name, Treatment::Unsupported) => unsupported(&format!("makes the system call `{name}`")),
     }

@@ -15,6 +15,8 @@ pub fn open(program: &mut Program, call: &Call) -> Handled {
         (libc::SYS_open, [path, flags, ..]) | (_, [_, path, flags, ..]) => (path, flags as i32),
     };
 
+    program.files.has_direct_io |= flags & libc::O_DIRECT != 0;
+
     // Finding the file costs as much as opening it, and most machines never have a named pipe.
     if program.machine.has_fifos.load(Relaxed) {
         let has_folder = matches!(call.number, libc::SYS_openat | libc::SYS_openat2);

@@ -1,7 +1,7 @@
 //! Reading and writing, which may have to wait.
 
 use super::call::{Action, Call, Handled, RUN};
-use super::{disk, signalfd, sockets, streams, transfer};
+use super::{direct, disk, signalfd, sockets, streams, transfer};
 use crate::descriptor::Descriptor;
 use crate::memory::Buffer;
 use crate::output::{Channel, Status};
@@ -39,7 +39,8 @@ pub fn read(program: &mut Program, call: &Call) -> Handled {
             program.monitor.work.update(|work| work + call.arguments[2].min(CODE_MAX) / CODE_PER_TURN);
             RUN
         }
-        Descriptor::File | Descriptor::Private(..) | Descriptor::Output(_) => RUN,
+        Descriptor::Private(..) => direct::check_read(program, call).and(RUN),
+        Descriptor::File | Descriptor::Output(_) => RUN,
         Descriptor::Socket(socket) if matches!(call.number, libc::SYS_accept | libc::SYS_accept4) => {
             sockets::accept(program, call, &descriptor, socket)
         }

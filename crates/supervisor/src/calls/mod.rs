@@ -9,6 +9,7 @@ mod addresses;
 mod buffers;
 mod call;
 mod control;
+mod direct;
 mod disk;
 mod dispatch;
 mod fifo;

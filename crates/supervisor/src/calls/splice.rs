@@ -15,6 +15,7 @@ use nix::sys::socket::{MsgFlags, recv};
 use nix::sys::stat::fstat;
 use nix::sys::uio::pread;
 use nix::unistd::{Whence, lseek, pipe2, read};
+use splitbrain_kernel::files::{PAGE, Route};
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::rc::Rc;
 
@@ -34,6 +35,11 @@ struct End {
 }
 
 impl End {
+    /// Returns where in its file the call goes on.
+    fn position(&self, call: &Call) -> nix::Result<u64> {
+        self.offset(call)?.map_or_else(|| lseek(&self.file, 0, Whence::SeekCur).map(|position| position as u64), Ok)
+    }
+
     fn offset(&self, call: &Call) -> nix::Result<Option<u64>> {
         match call.word(self.offset_at)? {
             Some(_) if self.kind != S_IFREG => Err(Errno::ESPIPE),
@@ -55,6 +61,8 @@ pub fn splice(program: &mut Program, call: &Call) -> Handled {
         S_IFIFO if flags as u32 & libc::SPLICE_F_NONBLOCK != 0 => Err(Errno::EAGAIN),
         _ => sockets::await_socket(program, call, &end.descriptor, event, None),
     };
+
+    let starts = (call.number == libc::SYS_copy_file_range).then(|| [&input, &output].map(|end| end.position(call)));
 
     // Only a file is read until the count is reached.
     program.hints.has_moved_data = true;
@@ -79,7 +87,26 @@ pub fn splice(program: &mut Program, call: &Call) -> Handled {
         }
     }
     let moved = *program.tasks.moved(call);
+    if let Some([Ok(from), Ok(to)]) = starts {
+        share_blocks(program, (&input, from), (&output, to), moved as u64);
+    }
     program.tasks.has_worked(call, Ok(Action::Return(moved as i64)))
+}
+
+/// `generic_remap_file_range_prep`: a copy shares whole blocks, and a last one that ends both files.
+fn share_blocks(program: &mut Program, (input, from): (&End, u64), (output, to): (&End, u64), count: u64) {
+    let (Descriptor::Private(source), Descriptor::Private(copy)) = (&*input.descriptor, &*output.descriptor) else {
+        return;
+    };
+    let sizes = [source, copy].map(|open| disk::followed(&program.machine, open.identity, |known| known.size));
+
+    let block = PAGE as u64;
+    if sizes[0].is_some() && from.is_multiple_of(block) && to.is_multiple_of(block) {
+        let shared = if sizes == [Some(from + count), Some(to + count)] { count } else { count / block * block };
+        // The original must be on the disk for that.
+        disk::bypassed(program, source, from..from + shared, Route::Shared);
+        disk::bypassed(program, copy, to..to + shared, Route::Shared);
+    }
 }
 
 fn end_of(program: &mut Program, call: &Call, number: u64, offset_at: u64) -> nix::Result<End> {

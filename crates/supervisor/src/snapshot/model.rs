@@ -82,6 +82,7 @@ impl Model {
             entropy: _,
             scheduler: _,
             guests,
+            unsaved_call,
             tasks,
             hints,
             clock,
@@ -95,6 +96,7 @@ impl Model {
         else {
             return Err(unsupported("several processes"));
         };
+        unsaved_call.iter().try_for_each(|call| Err(unsupported(call)))?;
         require(guests.is_empty(), "the traces of guests")?;
         require(timers.is_empty(), "timers")?;
         require(sockets.in_transit.is_empty() && !sockets.has_news(), "sockets with news")?;

@@ -27,7 +27,7 @@ pub struct ProcessState {
     threads: Vec<ThreadState>,
     /// The number of IDs that are used up.
     threads_created: u32,
-    /// The signals that are caught or ignored, with their actions.
+    /// The signals that have another action than at the start, with that.
     actions: Vec<(u64, [u8; ACTION])>,
     limits: Vec<[u8; 16]>,
     /// The addresses in a `prctl_mm_map`, and the auxiliary vector.
@@ -96,9 +96,11 @@ impl ProcessState {
         let child = first.inject(libc::SYS_waitid, [libc::P_ALL.into(), 0, 0, any_child]);
         require(child == Err(Errno::ECHILD), "a child that has not been collected")?;
 
-        let [caught, ignored] = thread::status(first.id, ["SigCgt:", "SigIgn:"], 16);
-        let signals = (1..=64).filter(|signal| (caught | ignored) >> (signal - 1) & 1 == 1);
+        // Even a default action has flags, such as `SA_NOCLDWAIT`.
+        let signals = (1..=64).filter(|signal| ![libc::SIGKILL, libc::SIGSTOP].contains(&(*signal as i32)));
         let action = |signal| ask(first, |to| first.inject(libc::SYS_rt_sigaction, [signal, 0, to, SIGNAL_SET]));
+        let mut actions: Vec<_> = signals.map(|signal| Ok((signal, action(signal)?))).collect::<nix::Result<_>>()?;
+        actions.retain(|(_, action)| *action != [0; ACTION]);
         let limit = |resource| ask(first, |to| first.inject(libc::SYS_getrlimit, [resource, to]));
 
         // The file lacks the end of the heap.
@@ -110,7 +112,7 @@ impl ProcessState {
         Ok(ProcessState {
             threads: threads.collect::<io::Result<_>>()?,
             threads_created: tasks.threads_created,
-            actions: signals.map(|signal| Ok((signal, action(signal)?))).collect::<nix::Result<_>>()?,
+            actions,
             limits: (0..RESOURCES).map(limit).collect::<nix::Result<_>>()?,
             layout,
             auxiliary: read(format!("/proc/{}/auxv", first.id))?,

@@ -1,6 +1,8 @@
 // Appends to a file without syncs, as the driver in ../fixes/store.py expects. The request with the number FATAL kills
-// it, in the way that HOW selects: 0 writes to null, 1 aborts, 2 calls null, 3 has a handler first, and 4 recurses.
+// it, in the way that HOW selects: 0 writes to null, 1 aborts, 2 calls null, 3 has a handler first, 4 recurses,
+// and 5 has a frame whose size only a further register tells.
 
+#include <alloca.h>
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <pthread.h>
@@ -30,7 +32,18 @@ static void report(int number) {
 
 static int descend(int depth) { return depth < 0 ? 0 : descend(depth + 1) + 1; }
 
+__attribute__((noipa)) static void poke(volatile int *place) { *place = 1; }
+
+__attribute__((noipa)) static int realigned(int size) {
+    _Alignas(64) int cells[16];
+    poke(cells), poke(alloca(size)), poke((int *)24);
+    return cells[0];
+}
+
+__attribute__((noipa)) static int between(void) { return 1 + realigned(requests + 8); }
+
 static void fail(const char *reason) {
+    if (HOW == 5) requests = between();
     if (HOW == 1) abort();
     if (HOW == 2) nothing();
     if (HOW == 3) sigaction(SIGSEGV, &(struct sigaction){.sa_handler = report, .sa_flags = SA_NODEFER}, NULL);

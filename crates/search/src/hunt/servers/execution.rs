@@ -9,6 +9,7 @@ use crate::hunt::strategy::Strategy;
 use splitbrain_core::node::{Digest, Purpose, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::interrupt;
 use splitbrain_results::Record;
 use splitbrain_scenario::{Difference, Finished, RunOptions, Runnable, Twice, is_worth_repeating};
 use std::sync::PoisonError;
@@ -48,7 +49,7 @@ impl Servers<'_> {
     }
 
     fn run_once(&self, job: &Job, drawn: &dyn Runnable, start: Start) -> Finished {
-        let (places, snapshots) = (self.roles.has_failpoints, start == Start::FromSnapshots);
+        let (places, snapshots) = (self.roles.has_failpoints, start == Start::FromSnapshots && self.trusts_snapshots());
         let mut finished = drawn.run_with(job.seed, RunOptions { places, snapshots, ..RunOptions::default() });
 
         let cold_starts = finished.observations.cold_starts.drain(..);
@@ -71,8 +72,15 @@ impl Servers<'_> {
         // If a snapshot has changed the run, the program is not to blame.
         if first.observations.has_used_snapshot {
             cold.twice = difference(&cold, &self.run_once(job, drawn, Start::Cold));
+            if cold.twice.is_none() && !interrupt::is_set() {
+                self.changed_by_snapshot.get_or_init(|| job.seed);
+            }
         }
         Some(cold)
+    }
+
+    fn trusts_snapshots(&self) -> bool {
+        self.changed_by_snapshot.get().is_none()
     }
 
     /// Returns what a run has reached, and what follows from it without a new seed: the restarts from its crash states,
@@ -93,7 +101,7 @@ impl Servers<'_> {
             Some((reason, _)) if reason.lets_run_go_on() => {
                 let passes = |control: &Job| {
                     let drawn = &*self.draw(control);
-                    let options = RunOptions { snapshots: true, ..RunOptions::default() };
+                    let options = RunOptions { snapshots: self.trusts_snapshots(), ..RunOptions::default() };
                     failure_of(drawn, &drawn.run_with(control.seed, options)).is_none()
                 };
                 coverage.cause = Some(control::cause_of(job, (&drawn.scenario().file, summary), seen, passes));
