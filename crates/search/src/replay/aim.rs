@@ -3,7 +3,7 @@
 //! With another seed its call comes at another time, and so must the faults that follow it. A *probe*, which is a run
 //! without all of these, shows the calls.
 
-use super::moves::{DISKS, Move, forms};
+use super::moves::{DISKS, forms};
 use crate::hunt::{Calls, Name};
 use serde_json::json;
 use splitbrain_core::node::failpoints::{FailpointAction, ObservedCall, Side, Strike};
@@ -59,39 +59,51 @@ impl<'a> Aim<'a> {
         probe
     }
 
-    /// Returns the scenario with its failpoint at two calls of the stored place, and at a neighbour of one of them.
-    pub fn variants(&self, calls: &Calls, draws: &mut Stream) -> Vec<(Move, ScenarioFile)> {
+    /// Returns the scenario with its failpoint at a call of the stored place, at such calls after a stall, and at a
+    /// neighbour. `timeout` is that of the servers.
+    pub fn variants(&self, calls: &Calls, timeout: Nanos, draws: &mut Stream) -> Vec<ScenarioFile> {
         // An edit can rename the function, or replace the call.
         let [named, without_function, nearby, on_any_file] = forms(self.failpoint);
         let mut widening = [&named, &without_function, &nearby].into_iter().map(|form| self.matches(form, calls));
         let Some(anchors) = widening.find(|anchors| !anchors.is_empty()) else { return Vec::new() };
-
-        let nearest =
-            *anchors.iter().min_by_key(|it| calls.all[**it].time.0.abs_diff(self.time.0)).expect("there is one");
-        let others = Vec::from_iter(anchors.iter().copied().filter(|it| *it != nearest));
-        let own =
-            Vec::from_iter([nearest].into_iter().chain((!others.is_empty()).then(|| calls.choose(&others, draws))));
+        let distance = |call: &usize| calls.all[*call].time.0.abs_diff(self.time.0);
+        let nearest = anchors.iter().copied().min_by_key(distance).expect("there is one");
+        let anchor = if draws.below(2) == 0 { nearest } else { calls.choose(&anchors, draws) };
 
         // Without functions, nothing tells which calls belong together.
-        let work = if nearby.function.is_some() { &nearby } else { &on_any_file };
-        let anchor = own[draws.below(own.len() as u64) as usize];
-        let mut related = self.matches(work, calls);
+        let mut related = self.matches(if nearby.function.is_some() { &nearby } else { &on_any_file }, calls);
         related.retain(|index| calls.all[*index].node == calls.all[anchor].node);
         let middle = related.partition_point(|index| *index < anchor);
-        let near = &related[middle.saturating_sub(NEIGHBOURS)..related.len().min(middle + NEIGHBOURS + 1)];
-        let neighbour = near.get(draws.below(near.len().max(1) as u64) as usize).copied().unwrap_or(anchor);
+        let first = middle.saturating_sub(NEIGHBOURS);
+        let mut pick = |among: &[usize]| among.get(draws.below(among.len().max(1) as u64) as usize).copied();
 
+        // A wrong fix can narrow a race to any degree, and a stall within it widens it again. What is left of the race
+        // mostly lies just before the damage.
+        let stalls = related[first..middle].split_last().map(|(last, earlier)| [Some(*last), pick(earlier)]);
+        let neighbour = pick(&related[first..related.len().min(middle + NEIGHBOURS + 1)]).unwrap_or(anchor);
+
+        let mut all = Vec::from_iter(stalls.into_iter().flatten().flatten().map(|stalled| {
+            let length =
+                in_millis(draws.within(Span::new(Nanos(timeout.0 / 10), Nanos(timeout.0 / 2)))).max(MILLISECOND);
+            let mut file = self.at_call(calls, anchor, self.failpoint.clone(), length);
+            file.faults.push(stall(calls, stalled, any_side(draws)).lasting(length));
+            file
+        }));
+        all.push(self.at_call(calls, nearest, self.failpoint.clone(), Nanos::ZERO));
+        all.push(self.at_call(calls, neighbour, self.varied(draws), Nanos::ZERO));
+        all
+    }
+
+    /// Returns the failpoint on any side of its call, and with any loss.
+    fn varied(&self, draws: &mut Stream) -> Failpoint {
         let mut varied = self.failpoint.clone();
         if varied.does != FailpointAction::Error {
-            varied.side = [Side::Before, Side::After][draws.below(2) as usize];
+            varied.side = any_side(draws);
         }
         if varied.does.is_power_failure() {
             varied.choice = DISKS.get(draws.below(2 * DISKS.len() as u64) as usize).copied().or(varied.choice);
         }
-
-        let how = Move { index: self.index, is_anywhere: false };
-        let all = own.into_iter().map(|call| (call, self.failpoint.clone())).chain([(neighbour, varied)]);
-        all.map(|(call, failpoint)| (how, self.at_call(calls, call, failpoint))).collect()
+        varied
     }
 
     fn is_follow_up(&self, index: usize) -> bool {
@@ -118,15 +130,15 @@ impl<'a> Aim<'a> {
         (0..calls.all.len()).filter(|index| fits(&calls.all[*index])).collect()
     }
 
-    /// Moves the failpoint to one call. The faults that follow it keep their distance from it.
-    fn at_call(&self, calls: &Calls, call: usize, mut moved: Failpoint) -> ScenarioFile {
+    /// Moves the failpoint to one call, which comes `delay` later than in the probe. The faults that follow it keep
+    /// their distance from it.
+    fn at_call(&self, calls: &Calls, call: usize, mut moved: Failpoint, delay: Nanos) -> ScenarioFile {
         let point = calls.point(call);
         let Name { file, line, function } = Name::of(&calls.all[call].place);
         (moved.place, moved.call, moved.file, moved.line, moved.function) =
             (None, Some(point.call), file, line, function);
 
-        let in_millis = |time: Nanos| MILLISECOND * (time.0 / MILLISECOND.0);
-        let shifted = |time: Nanos| (time + in_millis(point.time)).saturating_sub(in_millis(self.time));
+        let shifted = |time: Nanos| (time + in_millis(point.time) + delay).saturating_sub(in_millis(self.time));
         let selector =
             |it: &Failpoint| (it.does, it.place, it.call, it.file.clone(), it.line.clone(), it.function.clone());
 
@@ -160,4 +172,20 @@ impl<'a> Aim<'a> {
         }
         file
     }
+}
+
+fn stall(calls: &Calls, call: usize, side: Side) -> Fault {
+    let (point, Name { file, line, function }) = (calls.point(call), Name::of(&calls.all[call].place));
+    let mut stall = Failpoint::new(FailpointAction::Stall).side(side).call(point.call);
+    (stall.file, stall.line, stall.function, stall.skip) =
+        (file, line, function, (point.skip > 0).then_some(point.skip));
+    stall.on(point.node).at(point.armed_at)
+}
+
+fn any_side(draws: &mut Stream) -> Side {
+    [Side::Before, Side::After][draws.below(2) as usize]
+}
+
+fn in_millis(time: Nanos) -> Nanos {
+    MILLISECOND * (time.0 / MILLISECOND.0)
 }

@@ -84,7 +84,9 @@ impl Stored<'_> {
             let finished = probe.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
             let (calls, draws) =
                 (Calls::of_run(&*probe, &finished.observations), &mut Stream::new(seed, Purpose::Swarm, 0));
-            variants.extend(aim.variants(&calls, draws).into_iter().map(|(how, file)| (Some(how), file)));
+            let how = Move { index: aim.index, is_anywhere: false };
+            variants
+                .extend(aim.variants(&calls, probe.base_timeout(), draws).into_iter().map(|file| (Some(how), file)));
 
             // It lacks the faults that the failure needs, so only a failure of its own would say something.
             let Run { outcome, .. } = self.judge(&*probe, seed, &finished.summary, None);
