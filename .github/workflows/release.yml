@@ -32,6 +32,7 @@ jobs:
   other-systems:
     needs: release
     strategy:
+      fail-fast: false
       matrix:
         system: [macos-15, windows-2025, ubuntu-24.04-arm]
     runs-on: ${{ matrix.system }}
