@@ -44,6 +44,8 @@ mod measuring;
 mod misbehaving;
 mod mixed;
 mod new_crate;
+mod nights;
+mod nights_of_servers;
 mod nines;
 mod nines_judged;
 mod old_schedules;
@@ -132,6 +134,15 @@ impl Ran {
 
 fn splitbrain(args: &[&str]) -> Ran {
     program().args(args).output().expect("the program starts").into()
+}
+
+/// Runs a command, checks its exit code and a part of its output, and returns the output.
+#[track_caller]
+fn expect_in(folder: &Path, command: &str, code: i32, part: &str) -> String {
+    let ran: Ran = program().current_dir(folder).arg("--quiet").args(command.split(' ')).output().unwrap().into();
+    let text = ran.out + &ran.err;
+    assert!(ran.code == code && text.contains(part), "{command}: exit code {}, `{part}`?\n{text}", ran.code);
+    text
 }
 
 /// Creates an empty folder with this name.

@@ -1,8 +1,9 @@
 //! The examples in `examples/projects`, as `new` writes them.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use super::expect_in;
 use super::folder;
-use super::servers::{Project, expect_in};
+use super::servers::Project;
 
 fn new(test: &str, name: &str) -> Project {
     let folder = folder(&format!("project-{test}"));

@@ -1,8 +1,8 @@
 //! The scenarios in `examples/servers`, with etcd and Redis from `PATH`.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use super::expect_in;
 use super::folder;
-use super::servers::expect_in;
 
 #[track_caller]
 fn expect(name: &str, command: &str, code: i32, part: &str) -> String {

@@ -1,10 +1,10 @@
 //! The protocol `servers`, with a small store in Python. The ignored tests need Python, namespaces and ptrace.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use super::{Ran, folder, program};
+use super::{expect_in, folder, program};
 use serde_json::{Value, json};
 use splitbrain::search::swarm::merge;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// A folder with the programs of `servers/` and the scenario `s.json`.
 pub struct Project(pub PathBuf);
@@ -49,15 +49,6 @@ impl Project {
     pub fn expect(&self, command: &str, code: i32, part: &str) -> String {
         expect_in(&self.0, command, code, part)
     }
-}
-
-/// Runs a command, checks its exit code and a part of its output, and returns the output.
-#[track_caller]
-pub fn expect_in(folder: &Path, command: &str, code: i32, part: &str) -> String {
-    let ran: Ran = program().current_dir(folder).arg("--quiet").args(command.split(' ')).output().unwrap().into();
-    let text = ran.out + &ran.err;
-    assert!(ran.code == code && text.contains(part), "{command}: exit code {}, `{part}`?\n{text}", ran.code);
-    text
 }
 
 pub fn fault(kind: &str, target: &str) -> Value {

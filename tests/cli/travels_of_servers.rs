@@ -1,8 +1,9 @@
 //! A failure of real programs on another host: what its file records, what `replay` restores, and `pack`.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use super::expect_in;
 use super::inspection_of_servers::{crashing, debug, shell};
-use super::servers::{Project, expect_in};
+use super::servers::Project;
 use super::{Ran, folder, program};
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -77,8 +78,7 @@ fn replay_names_what_differs_and_tests_the_programs_of_today() {
 
     // The recorded path still leads to the wrong module, but the user has a fixed one elsewhere.
     shell(&project, "echo 'WORD = \"wrong\"' >old/word.py; mkdir new; echo 'WORD = \"right\"' >new/word.py");
-    let replayed =
-        with(&project, &[("PYTHONPATH", project.0.join("new").to_str().unwrap())], "replay found.json --search 1");
+    let replayed = with(&project, &[("PYTHONPATH", project.0.join("new").to_str().unwrap())], "replay found.json");
     assert!(replayed.code == 0 && replayed.out.contains("`PYTHONPATH` is `"), "{}{}", replayed.out, replayed.err);
 }
 

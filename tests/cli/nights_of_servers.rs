@@ -1,0 +1,161 @@
+//! Nightly hunts of real programs: rare bugs, the coverage, and the steps of the generated workflow.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use super::inspection_of_servers::shell;
+use super::servers::Project;
+use super::{Ran, folder};
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::process::Command;
+
+/// A store that does not sync odd values.
+fn store(name: &str, flags: &str) -> Project {
+    let scenario = json!({
+        "protocol": "servers", "nodes": 1,
+        "config": { "command": "./store", "driver": "python3 -S ./driver.py", "operations": ["get", "put"] },
+        "disk": { "sync": "1ms" }, "workload": { "clients": 1, "keys": 2, "think": "300ms" },
+    });
+    let project = Project::of(name, scenario, json!({}));
+    std::fs::write(project.0.join("store.c"), include_str!("servers/nights/store.c")).unwrap();
+    std::fs::write(project.0.join("driver.py"), include_str!("servers/nights/driver.py")).unwrap();
+    shell(&project, &format!("cc -g -o store store.c {flags}"));
+    project
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn an_edit_that_leaves_a_rare_bug_is_no_fix() {
+    let scenario = json!({
+        "protocol": "maelstrom", "nodes": 2, "duration": "1s",
+        "config": { "bin": "./ids", "workload": "unique-ids" }, "workload": { "operations": 40 },
+    });
+    let project = Project::of("rare", scenario, json!({}));
+    std::fs::write(project.0.join("ids.c"), include_str!("servers/nights/ids.c")).unwrap();
+    let build = |range: u32| shell(&project, &format!("cc -DRANGE={range}u -o ids ids.c"));
+
+    build(20_000);
+    project.expect("sweep s.json --seeds 0..200 --until-failure --failures found", 1, "new        found/");
+    for range in (21_000..31_000).step_by(1_000).chain([60_000]) {
+        build(range);
+        project.expect("replay found", 1, "still fails");
+    }
+    build(u32::MAX);
+    project.expect("replay found --search 20", 4, "would decide");
+    project.expect("replay found", 0, "fixed, no longer fails");
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn the_pairs_that_a_hunt_has_tried_stay_tried_after_an_edit() {
+    let project = store("coverage", "");
+    shell(&project, "sed -i 's/value % 2 == 0 && //' store.c && cc -g -o store store.c");
+    let night = |seeds: &str, folder: &str| {
+        let report = project.expect(&format!("hunt s.json --all --json --seeds {seeds} --coverage {folder}"), 0, "");
+        let report: Value = serde_json::from_str(&report).unwrap();
+        ["pairs_tried", "places"].map(|key| report["in_all"][key].as_u64().unwrap())
+    };
+    let [first, places] = night("0..16", "c");
+
+    // Another compiler option moves every call, and so changes the IDs of the places.
+    shell(&project, "cc -g -fstack-protector-all -o store store.c");
+    let ([both, places_of_both], [alone, _]) = (night("16..32", "c"), night("16..32", "other"));
+    assert!(first > 0 && both >= first + alone * 3 / 4, "{first} and {alone} give {both}");
+    assert!(places_of_both < places + places / 2, "{places} places have become {places_of_both}");
+}
+
+/// Plays the part of GitHub: each job gets a new clone, and the actions copy folders.
+struct Runner {
+    /// It has the folders `repository`, `cache`, `artifacts` and `bin`.
+    top: PathBuf,
+    workflow: String,
+    night: u32,
+}
+
+impl Runner {
+    /// Returns whether all steps of a job succeed, and their output.
+    fn job(&self, name: &str, shard: u32) -> (bool, String) {
+        let is_within = |line: &&str| line.starts_with("    ");
+        let lines =
+            self.workflow.lines().skip_while(|line| *line != format!("  {name}:")).skip(1).take_while(is_within);
+        let steps = Vec::from_iter(lines).join("\n").replace("${{ matrix.shard }}", &shard.to_string());
+        self.bash(".", "rm -rf work temp && mkdir work temp", shard);
+
+        let (mut succeeds, mut output) = (true, String::new());
+        for step in steps.split("\n      - ").skip(1) {
+            if succeeds || step.contains("if: always()") {
+                let ran = self.bash("work", &Self::script(step), shard);
+                (succeeds, output) = (succeeds && ran.code == 0, output + &ran.out + &ran.err);
+            }
+        }
+        (succeeds, output)
+    }
+
+    fn script(step: &str) -> String {
+        let value = |key: &str| step.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap_or_default();
+        let (name, path) = (value("name: "), value("path: ").replace("${{ runner.temp }}", "../temp"));
+        match value("uses: actions/").split('@').next().unwrap() {
+            "" => step.split_once("run: ").unwrap().1.trim_start_matches('|').to_owned(),
+            "checkout" => "git clone --quiet ../repository .".to_owned(),
+            "cache/restore" => "cp -r ../cache/. .".to_owned(),
+            "cache/save" => format!("cp -r --parents {path} ../cache"),
+            "upload-artifact" => format!("cp -r {path} ../artifacts/{name}"),
+            "download-artifact" => {
+                let pattern = value("pattern: ");
+                format!("mkdir -p {path}; for one in ../artifacts/{name}{pattern}; do cp -r \"$one\"/. {path}; done")
+            }
+            other => panic!("the workflow uses {other}"),
+        }
+    }
+
+    fn bash(&self, folder: &str, script: &str, shard: u32) -> Ran {
+        let mut bash = Command::new("bash");
+        bash.args(["-ec", script]).current_dir(self.top.join(folder)).env("RUNNER_TEMP", self.top.join("temp"));
+        bash.env("PATH", format!("{}/bin:{}", self.top.display(), std::env::var("PATH").unwrap()));
+        bash.env("GITHUB_RUN_NUMBER", self.night.to_string()).env("SHARD", shard.to_string());
+        bash.env("ADDRESS", if self.night > 0 { "file:///splitbrain" } else { "" }).output().unwrap().into()
+    }
+
+    /// Returns whether the night is green, the output of its merge, and the number of its archives.
+    fn next_night(&mut self) -> (bool, String, usize) {
+        self.night += 1;
+        self.bash(".", "rm -rf artifacts; mkdir artifacts", 0);
+        assert!(self.job("build", 0).0);
+
+        let shards = [1, 2].map(|shard| self.job("shard", shard).0);
+        let (is_green, output) = self.job("merge", 0);
+        let archives = self.bash(".", "ls artifacts/report/*.tar.gz", 0).out.lines().count();
+        (is_green && shards == [true; 2], output, archives)
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python, git and namespaces"]
+fn the_workflow_runs_for_four_nights_in_a_repository_of_others() {
+    let project = store("workflow", "");
+    let workflow =
+        project.expect("hunt s.json --all --seeds 0..32 --emit github --shards 2", 0, "timeout-minutes: 360");
+    let workflow = workflow.split("\nwarning: ").next().unwrap().to_owned();
+
+    let tools = Project(folder("servers workflow runner")).with("bin/sudo", "");
+    let install = format!("mkdir -p tool/bin; ln -s '{}' tool/bin", env!("CARGO_BIN_EXE_splitbrain"));
+    let tools = tools.with("bin/cargo", &format!("case \"$*\" in *--git*splitbrain) {install};; *) exit 101;; esac"));
+    shell(&tools, &format!("mkdir cache; ln -s '{}' repository", project.0.display()));
+    let commit = "git add . && git -c user.name=x -c user.email=x@example.com commit --quiet -m x";
+    shell(&project, &format!("git init --quiet && {commit}"));
+
+    let mut runner = Runner { top: tools.0, workflow, night: 0 };
+    let (is_installed, advice) = runner.job("build", 0);
+    assert!(!is_installed && advice.contains("set the variable SPLITBRAIN_GIT"), "{advice}");
+
+    let (is_green, report, archives) = runner.next_night();
+    assert!(!is_green && report.matches("\nnew        ").count() == 1 && archives == 1, "{report}");
+
+    for totals in ["2 hunts with 64 seeds", "3 hunts with 96 seeds"] {
+        let (is_green, report, archives) = runner.next_night();
+        assert!(is_green && report.contains(totals) && report.contains("\nongoing    ") && archives == 0, "{report}");
+    }
+
+    shell(&project, &format!("cc -g -DREGRESSION -o store store.c && {commit}"));
+    let (is_green, report, _) = runner.next_night();
+    assert!(!is_green && report.contains("--seeds 96..128") && report.contains("far more frequent"), "{report}");
+}
