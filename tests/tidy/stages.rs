@@ -49,7 +49,9 @@ fn no_stage_names_a_debian_package_itself() {
 }
 
 /// The first major version of each action that runs on Node.js 24. GitHub has retired Node.js 20.
-const ACTIONS: [(&str, u32); 6] = [
+const ACTIONS: [(&str, u32); 8] = [
+    ("actions/cache/restore", 5),
+    ("actions/cache/save", 5),
     ("actions/checkout", 5),
     ("actions/deploy-pages", 5),
     ("actions/download-artifact", 7),

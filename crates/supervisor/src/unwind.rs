@@ -60,7 +60,7 @@ pub struct Frames {
 }
 
 impl Unwinder<'_> {
-    /// `details` reads the file of an address. The stack also passes handlers of signals, and a jump to where no code is.
+    /// `details` reads the file of an address. The stack passes handlers of signals, and a jump to where no code is.
     pub fn frames<'d>(
         &self,
         cpu: &user_regs_struct,

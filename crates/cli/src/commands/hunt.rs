@@ -78,24 +78,17 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     });
 
     session.sync()?;
-    if let Some(seed) = hunted.changed_by_snapshot {
-        warn_once(format!(
-            "a snapshot has changed a run of seed {seed}, so all later runs have started cold; earlier ones may \
-             have missed a failure"
-        ));
-    }
+    warn_of_snapshots(&hunted);
 
     if is_shard {
         hunted.filed = known.look_up(&hunted);
-        // Another shard may find the expected violation, or make a bug act.
-        let is_open = |verdict: &VerdictKind| matches!(verdict, VerdictKind::Unmet | VerdictKind::Vacuous);
-        let verdict = Some(text::verdict(scenario, &hunted)).filter(|verdict| !is_open(verdict));
-        return session.report_shard(verdict.unwrap_or(VerdictKind::Pass), &seen(scenario, &hunted));
+        return session.report_shard(verdict_of_shard(scenario, &hunted), &seen(scenario, &hunted));
     }
     if session.lacks_seeds() {
         return session.report_missing(Some(seen(scenario, &hunted)));
     }
     hunted.is_out_of_time |= is_merge && time.is_some() && args.all && u128::from(hunted.count) < seeds.count();
+
     // The same command must find the same seeds again, if it is to resume.
     let may_resume = session.has_folder() && hunted.is_interrupted;
     let stored = coverage.as_ref().filter(|_| !may_resume).map_or(Ok(()), |file| file.add(&mut hunted, seeds));
@@ -109,6 +102,21 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
         return Ok(EXIT_CODE);
     }
     Ok(text::verdict(scenario, &hunted).exit_code())
+}
+
+/// Another shard may find the expected violation, or make a bug act.
+fn verdict_of_shard(scenario: &Scenario, hunted: &Hunt) -> VerdictKind {
+    match text::verdict(scenario, hunted) {
+        VerdictKind::Unmet | VerdictKind::Vacuous => VerdictKind::Pass,
+        verdict => verdict,
+    }
+}
+
+fn warn_of_snapshots(hunted: &Hunt) {
+    if let Some(seed) = hunted.changed_by_snapshot {
+        let risk = "earlier ones may have missed a failure";
+        warn_once(format!("a snapshot has changed a run of seed {seed}, so all later runs have started cold; {risk}"));
+    }
 }
 
 /// Returns the command that repeats a hunt.

@@ -155,7 +155,7 @@ mod tests {
         assert_eq!(Rate::of(4, 4).chance_against(Rate::of(0, 4)), PerMillion(14_286));
         assert_eq!(Rate::of(3, 4).chance_against(Rate::of(1, 4)), PerMillion(242_858));
         assert_eq!(Rate::of(0, 9).chance_against(Rate::of(5, 9)), PerMillion(1_000_000));
-        assert_eq!(Rate::of(1, 99).chance_against(Rate::of(0, 1)), PerMillion(990_000));
+        assert_eq!(Rate::of(1, 98).chance_against(Rate::of(0, 1)), PerMillion(989_899));
 
         let all = u64::from(u32::MAX);
         assert_eq!(Rate::of(all / 2, all).chance_against(Rate::of(5, all)), PerMillion(1));

@@ -5,8 +5,10 @@ use crate::shared::article::Article;
 /// In alphabetical order.
 #[rustfmt::skip]
 const LABELS: &[(&str, &str)] = &[
+    ("accepted", "a known failure that a user has accepted, with the reason"),
     ("advice", "how to repair a schedule that cannot be played"),
     ("after", "the number of seeds that a hunt ran until it found this failure"),
+    ("allowed", "the known failures despite which a hunt passes"),
     ("also", "further anomalies in the history"),
     ("available", "the share of the requests that succeed within their deadline, in nines"),
     ("b1.n1", "the ballot with the number 1 that belongs to node 1"),
@@ -42,12 +44,14 @@ const LABELS: &[(&str, &str)] = &[
     ("files", "where the copy of a node's files is"),
     ("first run", "the first difference between two runs of one seed, as the first one has it"),
     ("found", "the size of the search: distinct states, all states that steps led to, and the longest path"),
+    ("frequent", "a known failure that has become far more frequent, so that a new bug may hide behind it"),
     ("futures", "the number of runs that continue from each step with other random choices"),
     ("histories", "the number of histories of clients that the search has checked"),
     ("history", "the size of the recorded history, and the outcomes in it"),
     ("holds", "the consistency models that the history meets"),
     ("i1", "index 1 of a log"),
     ("ignored", "fields of the history that have no meaning for the check"),
+    ("in all", "what this hunt and the earlier ones of its `--coverage` have covered"),
     ("in doubt", "how long participants have waited for the decision after their vote"),
     ("instead", "what a node without the planted bug does in the same step"),
     ("leaders", "the longest time without a leader, how often the term rose, and the node that causes that"),

@@ -106,7 +106,7 @@ fn rise(file: &FailureFile, hunted: Rate, entry: &Entry, searcher: Searcher) -> 
         return Some(format!("far more frequent: it shows in {hunted} of this hunt, and did in {earlier}"));
     }
 
-    // A hunt turns away from a frequent failure, so its own count can hide a rise. The same programs give the same rate.
+    // A hunt turns away from a frequent failure, so its own count can hide a rise. Only an edit changes the control.
     let earlier = file.control?.rate;
     if file.host.as_ref().is_some_and(|recorded| changed_files(recorded).is_empty()) {
         return None;
