@@ -39,7 +39,6 @@ pub(crate) struct Cli {
 }
 
 #[derive(Debug, Subcommand)]
-#[expect(clippy::large_enum_variant, reason = "a process has one command")]
 pub(crate) enum Command {
     /// Watch a cluster in the browser, break it by hand, and save the result
     Play(PlayArgs),
