@@ -16,13 +16,14 @@ from pathlib import Path
 
 from bugs import BUGS, Bug
 from releases import FOLDER, ROOT, PyPI, Release, call
-from test_set import TEST_SET
+from test_set import REPLICATED_SET, TEST_SET
 
 BLOCK = 1_000_000
 FINDING = re.compile(r"^found after [\d,]+ seeds?: (.*)", re.MULTILINE)
 CLIENT_LIBRARY = PyPI("nats-py", "2.17.0")
 COLUMNS = ["first", "second", "first-plain", "second-plain", "fixed"]
-SETS = {"tuning": BUGS, "test": TEST_SET}
+SETS = {"tuning": BUGS, "test": TEST_SET, "replicated": REPLICATED_SET}
+ALL = [bug for bugs in SETS.values() for bug in bugs]
 HERE = Path(__file__).resolve().parent
 SHOWS = "shows the bug"
 
@@ -117,7 +118,7 @@ def run_witness(program: str, bug: Bug, release: Release) -> str:
 
 def check_witnesses(program: str, bugs: list[Bug]) -> int:
     if missing := [bug.name for bug in bugs if not witness_of(bug).exists()]:
-        sys.exit(f"error: {missing[0]} has no witness; only the bugs of `--set test` have one")
+        sys.exit(f"error: {missing[0]} has no witness; the bugs of `--set tuning` have none")
 
     print("| bug | release | witness | fixed release | witness |\n|---|---|---|---|---|")
     are_sound = True
@@ -132,7 +133,7 @@ def check_witnesses(program: str, bugs: list[Bug]) -> int:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--set", choices=SETS, default="tuning", help="the bugs, without --bugs (default: tuning)")
-    names = [bug.name for bug in BUGS + TEST_SET]
+    names = [bug.name for bug in ALL]
     parser.add_argument("--bugs", nargs="+", choices=names, metavar="BUG", help=", ".join(names))
     parser.add_argument("--witnesses", action="store_true", help="run each witness on both releases, and no hunt")
     about = "the first or the second block of seeds, the same without failpoints, and the fixed release"
@@ -150,7 +151,7 @@ def main() -> int:
         call("cargo", "build", "--release", folder=ROOT)
     program = shutil.which(options.program or ROOT / "target/release/splitbrain") or sys.exit("no such program")
 
-    chosen = [bug for bug in BUGS + TEST_SET if bug.name in options.bugs] if options.bugs else SETS[options.set]
+    chosen = [bug for bug in ALL if bug.name in options.bugs] if options.bugs else SETS[options.set]
     if options.witnesses:
         return check_witnesses(os.path.abspath(program), chosen)
 

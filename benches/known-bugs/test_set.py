@@ -32,3 +32,8 @@ TEST_SET = [
     # https://github.com/fjall-rs/fjall/issues/304
     Bug("fjall-304", "store.json", fjall("3.1.6"), fjall("3.1.7"), LOST_WRITE),
 ]
+
+REPLICATED_SET = [
+    # https://github.com/etcd-io/etcd/issues/18055, with the cause in issue 20657
+    Bug("etcd-18055", "etcd.json", ETCD_3_5_30, None, "^keeps-running.*failed to open snapshot backend"),
+]
