@@ -6,6 +6,7 @@ from releases import Crate, Debian, PyPI, ZooKeeper
 NATS_2_10_27 = Debian("nats-server", "2.10.27", "trixie")
 ZOOKEEPER_3_8_0 = ZooKeeper("libzookeeper-java", "3.8.0", "bookworm")
 ZOOKEEPER_3_9_3 = ZooKeeper("libzookeeper-java", "3.9.3", "trixie")
+ZOOKEEPER_3_9_6 = ZooKeeper("libzookeeper-java", "3.9.6", "sid")
 
 
 def fjall(version: str) -> Crate:
@@ -36,4 +37,12 @@ TEST_SET = [
 REPLICATED_SET = [
     # https://github.com/etcd-io/etcd/issues/18055, with the cause in issue 20657
     Bug("etcd-18055", "etcd.json", ETCD_3_5_30, None, "^keeps-running.*failed to open snapshot backend"),
+    # https://github.com/apache/zookeeper/pull/2254
+    Bug(
+        "zookeeper-4925",
+        "zookeeper.json workload.keys=30",
+        ZOOKEEPER_3_9_3,
+        ZOOKEEPER_3_9_6,
+        "^(counter|replicas-agree)",
+    ),
 ]
