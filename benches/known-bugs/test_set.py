@@ -1,7 +1,7 @@
 """Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
 
 from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, NATS, Bug, openraft
-from releases import Crate, Debian, PyPI, ZooKeeper
+from releases import Conda, Crate, Debian, PyPI, ZooKeeper
 
 NATS_2_10_27 = Debian("nats-server", "2.10.27", "trixie")
 ZOOKEEPER_3_8_0 = ZooKeeper("libzookeeper-java", "3.8.0", "bookworm")
@@ -44,5 +44,13 @@ REPLICATED_SET = [
         ZOOKEEPER_3_9_3,
         ZOOKEEPER_3_9_6,
         "^(counter|replicas-agree)",
+    ),
+    # https://github.com/redis/redis/pull/13468, and https://github.com/valkey-io/valkey/issues/774
+    Bug(
+        "redis-13468",
+        "redis-cluster.json",
+        Conda("redis-server", "7.2.5"),
+        Conda("redis-server", "7.2.7"),
+        "^keeps-running.*corrupted cluster config file.*shard-id",
     ),
 ]
