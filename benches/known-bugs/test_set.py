@@ -53,4 +53,12 @@ REPLICATED_SET = [
         Conda("redis-server", "7.2.7"),
         "^keeps-running.*corrupted cluster config file.*shard-id",
     ),
+    # https://github.com/bakwc/PySyncObj/pull/161
+    Bug(
+        "pysyncobj-161",
+        "syncobj.json",
+        PyPI("pysyncobj", "0.3.10"),
+        PyPI("pysyncobj", "0.3.11"),
+        "^keeps-running.*'NoneType' object has no attribute 'send'",
+    ),
 ]

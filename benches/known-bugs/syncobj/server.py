@@ -1,8 +1,10 @@
 """A replicated dictionary on PySyncObj. The arguments are the host of this node, and those of its peers."""
 
 import json
+import os
 import socketserver
 import sys
+import threading
 
 from pysyncobj import SyncObj, SyncObjConf, SyncObjException  # type: ignore[import-untyped]
 from pysyncobj.batteries import ReplDict  # type: ignore[import-untyped]
@@ -37,6 +39,13 @@ def report_role(_: int, new: int) -> None:
     print("becomes", ROLES[new], flush=True)
 
 
+def end_process(failure: threading.ExceptHookArgs) -> None:
+    """Without the thread of the library, this node would stay up and never serve again."""
+    print(f"{failure.exc_type.__name__}: {failure.exc_value}", flush=True)
+    os._exit(1)
+
+
+threading.excepthook = end_process
 own, *peers = [f"{host}:{RAFT_PORT}" for host in sys.argv[1:]]
 settings = SyncObjConf(journalFile="journal", fullDumpFile="dump", connectionRetryTime=1, onStateChanged=report_role)
 # The library stops when nothing refers to this object.
