@@ -61,4 +61,6 @@ REPLICATED_SET = [
         PyPI("pysyncobj", "0.3.11"),
         "^keeps-running.*'NoneType' object has no attribute 'send'",
     ),
+    # https://github.com/nats-io/nats-server/pull/7040. With power failures, 7564 would have the same sign.
+    Bug("nats-7040", "nats.json config.durable=false", NATS_2_10_27, NATS, "^queue.*never came out"),
 ]
