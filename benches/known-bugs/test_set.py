@@ -63,4 +63,12 @@ REPLICATED_SET = [
     ),
     # https://github.com/nats-io/nats-server/pull/7040. With power failures, 7564 would have the same sign.
     Bug("nats-7040", "nats.json config.durable=false", NATS_2_10_27, NATS, "^queue.*never came out"),
+    # https://github.com/etcd-io/etcd/pull/9775
+    Bug(
+        "etcd-9775",
+        "etcd-alpha.json",
+        Conda("etcd", "3.2.20"),
+        Conda("etcd", "3.2.21"),
+        "^keeps-running.*watcher current revision should not exceed",
+    ),
 ]
