@@ -1,7 +1,7 @@
 //! Finds the mistakes in a configuration, and the options that it does not use.
 
 use super::placeholders::RESERVED;
-use super::{Config, Invalid, Plan, Workload};
+use super::{Config, Invalid, Plan, Prefix, Workload};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_families::store::OPERATIONS;
@@ -71,14 +71,19 @@ impl Config {
         }
 
         let commands = || plans.iter().flat_map(|plan| &plan.tests).map(|test| &test.command);
-        require(commands().next().is_some(), "tests", "is missing: expected a folder of test commands")?;
+        require(commands().next().is_some(), self.key_of_tests(), "is missing: expected a folder of test commands")?;
         require(!has_driver, "driver", "cannot be combined with `tests`: use one scenario for each")?;
         for command in commands() {
-            let has_work = commands().any(|other| other.template == command.template && other.prefix.is_of_workload());
-            let expected = "parallel_driver_, serial_driver_, singleton_driver_ or anytime_";
-            require(has_work, "tests", &format!("the template of `{}` needs a command with {expected}", command.name))?;
+            let judges = commands().any(|other| other.template == command.template && other.prefix != Prefix::First);
+            let expected = "parallel_driver_, serial_driver_, singleton_driver_, anytime_, eventually_ or finally_";
+            let why = format!("the template of `{}` needs a command with {expected}", command.name);
+            require(judges, self.key_of_tests(), &why)?;
         }
         Ok(())
+    }
+
+    fn key_of_tests(&self) -> &'static str {
+        if self.tests.is_none() && self.has_tests() { "roles" } else { "tests" }
     }
 
     pub fn unused_options(&self) -> Vec<(&'static str, &'static str)> {

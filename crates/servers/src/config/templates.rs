@@ -40,6 +40,10 @@ impl Prefix {
     pub fn is_of_workload(self) -> bool {
         self.is_driver() || self == Prefix::Anytime
     }
+
+    pub fn is_last(self) -> bool {
+        matches!(self, Prefix::Eventually | Prefix::Finally)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -3,10 +3,11 @@
 use super::Server;
 use super::composer::Ticket;
 use super::guests::Task;
-use super::host::Timer;
+use super::host::{Timer, note};
 use crate::config::{Prefix, TestCommand};
 use crate::family::{Call, Fact, Reply};
 use splitbrain_core::node::external::LongRequest;
+use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::{Context, Nanos, Outcome, Purpose, RequestId, Stream};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::sometimes::PropertyKind;
@@ -77,8 +78,14 @@ impl Server {
         let workload = || composer.drawn.iter().filter(|command| command.prefix.is_of_workload());
 
         let (command, number) = match &call {
-            Call::List => return reply(id, Outcome::Done(Reply::Commands(workload().cloned().collect())), cx),
+            Call::List => {
+                if composer.only_watches() {
+                    note(Milestone::Acknowledges, cx);
+                }
+                return reply(id, Outcome::Done(Reply::Commands(workload().cloned().collect())), cx);
+            }
             Call::Wait if cx.config().is_unattended() => {
+                note(Milestone::Acknowledges, cx);
                 reply(id, Outcome::Done(Reply::Done), cx);
                 return cx.fact(Fact::Acknowledged { request: id });
             }
@@ -134,6 +141,10 @@ impl Server {
         let failure = (exit != Exit::Code(0)).then(|| format!("runs the command, which {exit}{}", log.excerpt()));
         self.assert(&property_of(&test.name), PropertyKind::Always, failure.is_none(), failure, cx);
 
+        // Nobody knows what a test command writes.
+        if test.ticket.prefix.is_of_workload() {
+            note(Milestone::Acknowledges, cx);
+        }
         test.ticket.complete();
         if let Some(request) = test.request {
             reply(request, Outcome::Done(Reply::Value(format!("{} {exit}", test.name).into())), cx);

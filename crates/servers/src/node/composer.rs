@@ -9,6 +9,8 @@
 //! | `anytime_` | next to any driver |
 //! | `eventually_` | one of them, after the faults; it kills all others |
 //! | `finally_` | instead of that, when all others have ended by themselves |
+//!
+//! By those rules alone, no command may see what the last fault has done. Then one that can be repeated ends the run.
 
 use super::shared::Shared;
 use crate::config::{Prefix, TestCommand};
@@ -82,16 +84,31 @@ impl Composer {
         self.ends_with(Prefix::Eventually)
     }
 
+    /// Returns whether the servers work by themselves, and a last command judges whatever they have done.
+    pub fn only_watches(&self) -> bool {
+        !self.has_drivers() && self.drawn.iter().any(|command| command.prefix.is_last())
+    }
+
+    fn has_drivers(&self) -> bool {
+        self.drawn.iter().any(|command| command.prefix.is_driver())
+    }
+
     /// Ends the workload, and chooses the last command.
     pub fn wind_down(&mut self) {
-        let has_drivers = self.drawn.iter().any(|command| command.prefix.is_driver());
-        let has_worked =
-            self.started.iter().any(|prefix| prefix.is_driver() || !has_drivers && prefix.is_of_workload());
-        if !std::mem::replace(&mut self.is_over, true) && has_worked {
-            let (eventually, finally) =
-                (self.with(Prefix::Eventually), self.with(Prefix::Finally).filter(|_| !self.has_killed));
-            self.last = if self.prefers_finally { finally.or(eventually) } else { eventually.or(finally) };
+        if std::mem::replace(&mut self.is_over, true) {
+            return;
         }
+
+        // The last commands may rely on what a driver has done.
+        let has_worked = !self.has_drivers() || self.started.iter().any(|prefix| prefix.is_driver());
+        let (eventually, finally) =
+            (self.with(Prefix::Eventually), self.with(Prefix::Finally).filter(|_| !self.has_killed));
+        let last = if self.prefers_finally { finally.or(eventually) } else { eventually.or(finally) };
+
+        self.last = last.filter(|_| has_worked).or_else(|| {
+            let repeated = [Prefix::Anytime, Prefix::Serial, Prefix::Parallel].into_iter().find_map(|it| self.with(it));
+            repeated.map(|command| TestCommand { prefix: Prefix::Finally, ..command })
+        });
     }
 }
 
@@ -99,7 +116,7 @@ impl Composer {
 pub struct Ticket {
     shared: Shared,
     number: u64,
-    prefix: Prefix,
+    pub prefix: Prefix,
     is_running: bool,
 }
 
