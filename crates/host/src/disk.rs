@@ -5,7 +5,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::external::{LogKind, LogLine};
+use splitbrain_core::node::external::{FileChange, FileEffect, LogKind, LogLine};
 use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, Stable, Stream};
 use splitbrain_kernel::files::{
     Change, Extent, Fate, Files, Inode, JournalKind, ROOT, Remains, Request, Synced, Tree, losses,
@@ -176,6 +176,18 @@ impl Stable for Disk {
             Record::Crash(remains) => self.files.restart(Tree::clone(&remains.0)),
             Record::WriteBack => self.files.write_back(),
         }
+    }
+
+    fn file_change(record: &Record) -> Option<FileChange> {
+        let Record::Change { path, change, .. } = record else { return None };
+        let (inode, does) = match change {
+            Change::Write { file, offset, bytes } => (file, FileEffect::Writes(*offset..offset + bytes.len())),
+            Change::Resize { file, size } => (file, FileEffect::Resizes(*size)),
+            Change::Link { inode, from: Some(_), to: Some(_) } => (inode, FileEffect::Renames),
+            Change::Link { inode, to: None, .. } => (inode, FileEffect::Removes),
+            _ => return None,
+        };
+        Some(FileChange { file: inode.number, path: path.clone(), does })
     }
 
     fn is_of_cache(record: &Record) -> bool {

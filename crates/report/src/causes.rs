@@ -4,6 +4,7 @@
 //! 1978, "happened before"). Everything else happened elsewhere at the same time. A step stays even if the trace shows
 //! no effect of it: a candidate that counts one more vote looks the same as before.
 
+use crate::lost_bytes::destructions;
 use crate::trace;
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap, SortedSet};
@@ -40,9 +41,8 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         return Vec::new();
     };
     let TraceEvent::Violated { evidence, .. } = &lines[end].what else { return Vec::new() };
-    let is_name = |word: &&str| word.contains(|c: char| c.is_ascii_digit()) && word.parse::<NodeId>().is_err();
-    let names: SortedSet<&str> = names_in(evidence).filter(is_name).collect();
-    let mut steps: SortedMap<&str, Vec<usize>> = names.iter().map(|name| (*name, Vec::new())).collect();
+    let mut steps: SortedMap<&str, Vec<usize>> =
+        names_of_evidence(lines).iter().map(|name| (*name, Vec::new())).collect();
     let (mut begin, mut turns) = (0, Vec::new());
     for (number, line) in lines[..end].iter().enumerate() {
         if trace::begins_step(&line.what) {
@@ -56,6 +56,10 @@ pub fn story(recording: &Recording) -> Vec<usize> {
                 | TraceEvent::Configured { .. }
         ) {
             turns.push(begin);
+        }
+        // Offsets and sizes are no values.
+        if recording.file_changes.binary_search_by_key(&number, |(line, _)| *line).is_ok() {
+            continue;
         }
         for name in names_in(&trace::words(&line.what)) {
             steps.get_mut(name).into_iter().for_each(|steps| steps.push(begin));
@@ -79,10 +83,21 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         break;
     }
     told.extend(strikes(&lines[..end]).into_iter().rev().take(STRIKES_MAX).flatten());
+    told.extend(destructions(recording).iter().filter_map(|it| it.step_in(lines)));
     let first = told.first().copied().unwrap_or(end);
     let room = STORY_MAX - told.len();
     told.extend(turns.into_iter().rev().take_while(|turn| *turn > first).take(room));
     told.into_iter().collect()
+}
+
+/// Returns the terms, requests and values that the violation mentions.
+pub(crate) fn names_of_evidence(lines: &[Line]) -> SortedSet<&str> {
+    let evidence = lines.iter().rev().find_map(|line| match &line.what {
+        TraceEvent::Violated { evidence, .. } => Some(evidence.as_str()),
+        _ => None,
+    });
+    let is_name = |word: &&str| word.contains(|c: char| c.is_ascii_digit()) && word.parse::<NodeId>().is_err();
+    names_in(evidence.unwrap_or_default()).filter(is_name).collect()
 }
 
 /// Returns the lines that begin the steps in which a fault has struck their own node, each with the line of that fault.
@@ -129,7 +144,7 @@ pub(crate) fn changes_of_role(recording: &Recording) -> Vec<usize> {
 }
 
 /// Returns the names, numbers and words in a text.
-fn names_in(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
     let words = text.split(|c: char| !c.is_alphanumeric() && !"#-_.".contains(c));
     words.map(|word| word.trim_end_matches('.')).filter(|word| !word.is_empty())
 }

@@ -172,8 +172,9 @@ impl Explanation {
     }
 }
 
-/// Returns at most `most` of these lines: the beginnings of the steps with the first faults, and of the last steps.
-pub fn abridged<'r>(lines: &[&'r Line], most: usize) -> Vec<&'r Line> {
+/// Returns at most `most` of these lines: the beginnings of the steps with the first faults or with these numbers, and of
+/// the last steps.
+pub fn abridged<'r>(lines: &[&'r Line], suspects: &[u64], most: usize) -> Vec<&'r Line> {
     if lines.len() <= most {
         return lines.to_vec();
     }
@@ -184,11 +185,14 @@ pub fn abridged<'r>(lines: &[&'r Line], most: usize) -> Vec<&'r Line> {
     let faults = lines.iter().filter(|line| line.time > Nanos::ZERO && is_fault(&line.what));
     let struck: SortedSet<u64> = faults.map(|line| line.step).collect();
     let mut first = (0..steps.len()).filter(|place| struck.contains(&steps[*place][0].step));
+    let mut suspects = (0..steps.len()).rev().filter(|place| suspects.contains(&steps[*place][0].step));
 
     let (mut kept, mut used) = (SortedSet::new(), 0);
-    for (places, limit) in
-        [(&mut first as &mut dyn Iterator<Item = usize>, most / 2), (&mut (0..steps.len()).rev(), most)]
-    {
+    for (places, limit) in [
+        (&mut suspects as &mut dyn Iterator<Item = usize>, most / 3),
+        (&mut first, most * 2 / 3),
+        (&mut (0..steps.len()).rev(), most),
+    ] {
         for place in places {
             let more = if kept.contains(&place) { 0 } else { steps[place].len() };
             if used + more > limit {
@@ -310,7 +314,7 @@ mod tests {
     use splitbrain_engine::observe::trace::FaultNote;
 
     #[test]
-    fn an_abridged_trace_keeps_an_early_fault_and_the_end() {
+    fn an_abridged_trace_keeps_an_early_fault_a_suspect_and_the_end() {
         let mut recording = Recording::default();
         for step in 1..=200 {
             recording.add(Nanos(step), step, None, TraceEvent::Fired { timer: "work".to_owned() });
@@ -320,7 +324,7 @@ mod tests {
         }
 
         let lines: Vec<&Line> = recording.lines.iter().collect();
-        let steps: Vec<u64> = abridged(&lines, 6).iter().map(|line| line.step).collect();
-        assert_eq!(steps, [7, 7, 197, 198, 199, 200]);
+        let steps: Vec<u64> = abridged(&lines, &[50], 6).iter().map(|line| line.step).collect();
+        assert_eq!(steps, [7, 7, 50, 198, 199, 200]);
     }
 }

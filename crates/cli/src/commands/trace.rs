@@ -15,10 +15,11 @@ use splitbrain_core::node::Harness;
 use splitbrain_core::node::monitor::Captured;
 use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_engine::observe::trace::Line;
+use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::export::{mermaid, perfetto, shiviz};
+use splitbrain_report::lost_bytes::{Destruction, destructions};
 use splitbrain_report::run::{command, conclusions};
 use splitbrain_report::selection::Selection;
 use splitbrain_report::shrunk::aliases;
@@ -43,7 +44,8 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     if args.out.as_ref().is_some_and(|path| path.extension().is_some_and(|extension| extension == "pcap")) {
         warn_once("this file gets no packets without `--format pcap`".to_owned());
     }
-    let finished = ready.run_with(seed, RunOptions { words: args.why, ..RunOptions::recording(true) });
+    let places = args.why && ready.kind().has_places;
+    let finished = ready.run_with(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
     drop(listening);
     if let Some(with) = &args.diff {
         let opened = Opened { entry, scenario, ready, swarm: None };
@@ -57,15 +59,17 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         return Err(nothing("--causes"));
     }
     let why = args.why.then(|| explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))).transpose()?;
+    let suspects = if places { destructions(recording) } else { Vec::new() };
     let shown = match &why {
         Some(Why { explanation, .. }) => {
             let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
             Shown {
                 lines: selection.among(recording, explanation.lines(recording)),
                 cycle: cycle.map(|lines| (explanation.about_cycle(), lines)),
+                suspects: &suspects,
             }
         }
-        None => Shown { lines: selection.of(recording), cycle: None },
+        None => Shown { lines: selection.of(recording), cycle: None, suspects: &[] },
     };
 
     let format = if args.json { TraceFormat::Json } else { args.format };
@@ -73,7 +77,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     let run = (&scenario, seed, &finished);
     let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !wants_lines) {
         // The steps of a server say little without its system calls.
-        Some(_) if ready.kind().has_places => formatted(format, &shown.shortened(), run, &ready.harness())?,
+        Some(_) if places => formatted(format, &shown.shortened(recording), run, &ready.harness())?,
         Some(why) => in_words(&Teller::of(recording, why.correction.as_ref()), &shown, (entry, &*ready), &finished),
         None => formatted(format, &shown, run, &ready.harness())?,
     };
@@ -116,14 +120,16 @@ struct Shown<'r> {
     lines: Vec<&'r Line>,
     /// The lines that then repeat, with their heading.
     cycle: Option<(&'static str, Vec<&'r Line>)>,
+    suspects: &'r [Destruction<'r>],
 }
 
 impl Shown<'_> {
     /// Returns the part that fits on two screens.
-    fn shortened(&self) -> Self {
-        let cycle = self.cycle.as_ref().map(|(heading, lines)| (*heading, abridged(lines, LINES_MAX / 3)));
-        let room = LINES_MAX - cycle.as_ref().map_or(0, |(_, lines)| lines.len());
-        Shown { lines: abridged(&self.lines, room), cycle }
+    fn shortened(&self, recording: &Recording) -> Self {
+        let cycle = self.cycle.as_ref().map(|(heading, lines)| (*heading, abridged(lines, &[], LINES_MAX / 3)));
+        let steps = Vec::from_iter(self.suspects.iter().map(|suspect| recording.lines[suspect.line].step));
+        let room = LINES_MAX - cycle.as_ref().map_or(0, |(_, lines)| lines.len()) - steps.len();
+        Shown { lines: abridged(&self.lines, &steps, room), cycle, suspects: self.suspects }
     }
 
     fn all(&self) -> Vec<&Line> {
@@ -180,6 +186,8 @@ fn formatted(
             if left_out > 0 {
                 text += &joined([format!("{} not shown", count(left_out as u64, "line"))]);
             }
+            let calls = &finished.observations.places.calls;
+            text += &joined(shown.suspects.iter().map(|suspect| suspect.describe(&recording.lines, calls)));
             text += &joined(conclusions(&finished.verdict));
             for_people(&text)
         }

@@ -11,6 +11,7 @@ use std::any::Any;
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Something that happens to a machine while it stays up.
@@ -122,6 +123,24 @@ pub struct NamedAction {
     pub name: String,
     /// Whether it takes its node out of the cluster until the fault ends.
     pub lasts: bool,
+}
+
+/// What a record does to a file, as far as that can store or destroy bytes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FileChange {
+    /// The number of its inode.
+    pub file: u64,
+    /// After a rename, the new one.
+    pub path: String,
+    pub does: FileEffect,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FileEffect {
+    Writes(Range<usize>),
+    Resizes(usize),
+    Renames,
+    Removes,
 }
 
 /// What a line is that a node adds to the trace.

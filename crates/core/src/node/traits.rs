@@ -42,6 +42,13 @@ pub trait Stable: Default + Clone {
         false
     }
 
+    /// Returns what a record does to a file, so that an explanation can follow the bytes of a lost write.
+    #[doc(hidden)]
+    fn file_change(record: &Self::Record) -> Option<super::external::FileChange> {
+        let _ = record;
+        None
+    }
+
     /// Returns whether a record only describes a page cache. The node then draws its fate at the next start.
     #[doc(hidden)]
     fn is_of_cache(record: &Self::Record) -> bool {

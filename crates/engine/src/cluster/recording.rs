@@ -5,6 +5,7 @@ use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::{Sending, Transport};
 use crate::observe::trace::{FaultNote, Recording, TraceEvent};
+use splitbrain_core::node::external::FileChange;
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{BugCount, NodeId, Outcome, RequestId};
@@ -58,8 +59,13 @@ impl Cluster {
     }
 
     #[cold]
-    pub fn record_write(&mut self, id: NodeId, record: &dyn Debug, barrier: bool) {
-        self.record(id, |recording| TraceEvent::Wrote { record: recording.text_of(record), barrier });
+    pub fn record_write(&mut self, id: NodeId, record: &dyn Debug, change: Option<FileChange>, barrier: bool) {
+        self.record(id, |recording| {
+            if let Some(change) = change.filter(|_| recording.is_whole()) {
+                recording.file_changes.push((recording.lines.len(), change));
+            }
+            TraceEvent::Wrote { record: recording.text_of(record), barrier }
+        });
     }
 
     #[cold]

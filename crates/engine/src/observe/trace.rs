@@ -5,6 +5,7 @@ use crate::observe::message_names::{Link, MessageNames};
 use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
+use splitbrain_core::node::external::FileChange;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::picture::{Health, Picture, Votes};
 use std::fmt;
@@ -72,6 +73,8 @@ pub struct Recording {
     /// For each handler in which a planted bug has acted, the number of events before its end, and the count so far.
     /// Tests compare explanations with it, so no explanation may use it.
     pub bugs_acted: Vec<(usize, u64)>,
+    /// What programs have done to their files, each after the index of its event.
+    pub file_changes: Vec<(usize, FileChange)>,
     /// The drawings of the family.
     pub picture: Picture,
     /// How often each planted bug of each configuration has acted so far.

@@ -11,6 +11,7 @@ use crate::faults::crash_point::Done;
 use crate::observe::checks::Outgoing;
 use crate::typed::disk::Released;
 use crate::typed::nodes::Typed;
+use splitbrain_core::node::Stable;
 use splitbrain_core::node::{Effect, Fact, Node, NodeId, Outcome, Record, Span};
 use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
@@ -160,7 +161,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         cluster.running = Running::Engine;
         cluster.judge.digest.absorb(u64::from(barrier));
         if cluster.is_recording() {
-            cluster.record_write(id, record, barrier);
+            cluster.record_write(id, record, N::Stable::file_change(record), barrier);
         }
 
         let Effect::Write { record, .. } = take(effect) else { unreachable!() };

@@ -3,6 +3,7 @@
 use super::services::{Call, Services};
 use crate::files::{Change, Fate, Inode};
 use crate::supervised::Machine;
+use splitbrain_core::node::external::FileChange;
 use splitbrain_core::node::{NodeId, Stable};
 use splitbrain_host::disk::{self, HasFolder};
 use splitbrain_kernel::files::Extent;
@@ -99,6 +100,10 @@ impl Stable for Disk {
             Record::Call(node, call, random) => self.services.execute(node, &call, random, false),
             Record::LaxCall(node, call, random) => self.services.execute(node, &call, random, true),
         }
+    }
+
+    fn file_change(record: &Record) -> Option<FileChange> {
+        if let Record::Folder(record) = record { disk::Disk::file_change(record) } else { None }
     }
 
     fn is_of_cache(record: &Record) -> bool {
