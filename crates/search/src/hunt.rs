@@ -41,7 +41,7 @@ pub use filed::{Filed, Standing};
 pub use rounds::Stop;
 pub use search::Search;
 pub use servers::Totals;
-pub(crate) use servers::{Calls, Name};
+pub(crate) use servers::{Calls, MILLISECOND, Name, in_millis};
 pub use similar::{Similar, plainer_failure, shorter_failure};
 
 /// How a hunt goes on, and when it ends.

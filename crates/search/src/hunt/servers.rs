@@ -50,7 +50,7 @@ use splitbrain_results::{Record, Shard};
 use splitbrain_scenario::Runnable;
 use std::collections::VecDeque;
 use std::sync::{Mutex, OnceLock, PoisonError};
-use steps::{Form, Step};
+use steps::{Form, REORDERING, Step};
 
 pub(crate) use calls::Calls;
 pub(super) use coverage::Coverage;
@@ -60,7 +60,7 @@ pub use earlier::Totals;
 pub(super) use mutation::Mutation;
 
 /// The unit of all times that the hunt draws, so that commands and files stay readable.
-const MILLISECOND: Nanos = Nanos::from_millis(1);
+pub(crate) const MILLISECOND: Nanos = Nanos::from_millis(1);
 
 /// Early results change the most, and later rounds can keep more threads busy. So rounds begin with this many runs,
 /// and grow by as many after every [`ROUND_GROWS_EVERY`] runs.
@@ -79,6 +79,10 @@ const KEPT_ONE_IN: u64 = 4;
 
 /// An episode that has led to a rare place may grow to this many steps.
 const STEPS_MAX: usize = 4;
+
+/// A failure of the first start loses no data, but would end the hunt. So its places wait until all others have had
+/// their faults, or for this many runs of all hunts.
+const RUNS_BEFORE_FIRST_START: u64 = 100;
 
 /// Servers with a set-up start in the same way for this many runs, so that a snapshot can replace their start.
 const RUNS_PER_BOOT: usize = 16;
@@ -108,6 +112,7 @@ pub(super) struct Servers<'a> {
     changed_by_snapshot: OnceLock<u64>,
     is_first_shard: bool,
     runs: usize,
+    runs_of_earlier_hunts: u64,
     /// The first seed of the runs that now share a start.
     boot_seed: u64,
     /// The latest seed that keeps the workload. The user has fitted that to the servers, so first tries use it.
@@ -149,6 +154,7 @@ impl<'a> Servers<'a> {
             changed_by_snapshot: OnceLock::new(),
             is_first_shard: shard.number == 1,
             runs: 0,
+            runs_of_earlier_hunts: seeds,
             boot_seed: 0,
             ordinary_seed: None,
         }
@@ -175,11 +181,13 @@ impl<'a> Servers<'a> {
         let is_possible = |turn| match turn {
             Turn::Own => own.is_some(),
             Turn::Branch | Turn::Again => has_failpoints,
+            Turn::Reordering => cluster.nodes > 1,
             Turn::Short | Turn::Plan => true,
         };
         let turn = OPENING.get(self.runs - 1).copied().unwrap_or_else(|| self.shares.next(is_possible));
         let job = match turn {
             Turn::Short => None,
+            Turn::Reordering => Some(short_run(seed, vec![REORDERING], Form::Varied, cluster, draws)),
             Turn::Own => own.map(|plan| Job::new(plan, seed)),
             Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
             Turn::Branch => self.corpus.next_target(cluster, draws).map(|it| branch::at(&it, cluster, draws)),
@@ -248,6 +256,9 @@ impl Strategy for Servers<'_> {
 
     fn choose(&mut self, _: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
         self.known = self.corpus.coverage_entries();
+        self.cluster.spares_first_start = self.runs_of_earlier_hunts.saturating_add(self.runs as u64)
+            < RUNS_BEFORE_FIRST_START
+            && (self.runs < OPENING.len() || self.corpus.has_untried_pairs_with_data(&self.cluster));
 
         // Runs without power failures still show the other bugs of a check. The other causes cannot be avoided.
         let needs_power = |found: &&Found| matches!(found.cause, Some(Cause { fault: Severity::PowerFailure, .. }));
@@ -297,7 +308,10 @@ impl Strategy for Servers<'_> {
         let RunResult { job, coverage: Some(coverage), undecided, .. } = &record.result else { return };
         let has_passed = record.failure.is_none() && undecided.is_none();
 
-        self.cluster.start_up = self.cluster.start_up.into_iter().chain(coverage.first_answer).min();
+        // The user's pauses between test commands can be far longer than those of other workloads.
+        if !self.cluster.runs_commands || self.candidates[job.plan].swarm.is_ordinary(job.seed) || job.is_plain {
+            self.cluster.start_up = self.cluster.start_up.into_iter().chain(coverage.first_answer).min();
+        }
         self.untried.retain(|steps| job.mutation.as_ref().is_none_or(|mutation| mutation.steps != *steps));
         let has_new_place = self.corpus.add(job, coverage, has_passed);
         self.update_figures(hunt);
@@ -365,6 +379,6 @@ fn useful_plans(candidates: &[Candidate], roles: ForServers) -> VecDeque<usize> 
 }
 
 /// Rounds a time down to whole milliseconds.
-fn in_millis(time: Nanos) -> Nanos {
+pub(crate) fn in_millis(time: Nanos) -> Nanos {
     MILLISECOND * (time.0 / MILLISECOND.0)
 }

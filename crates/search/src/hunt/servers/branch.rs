@@ -4,7 +4,7 @@ use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM};
 use super::corpus::Target;
 use super::coverage::{InjectionPoint, InjectionPoints};
 use super::crash_states::Alarm;
-use super::faults::Position;
+use super::faults::{Position, Sequel};
 use super::mutation::{Mutation, end_of, start_of};
 use super::steps::{all_but, power_failure};
 use super::{MILLISECOND, in_millis};
@@ -14,6 +14,7 @@ use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, 
 use splitbrain_core::node::failpoints::Side;
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Nanos, NodeId, Stream};
+use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::faults::declared::{self, Failpoint, Fault, Partition, Shape};
 use std::ops::Range;
 
@@ -21,6 +22,9 @@ use std::ops::Range;
 pub const RANDOM_DISKS: Range<u32> = 16..1000;
 /// The number of further writes that clients get acknowledged before a step relies on there being some.
 const FEW_WRITES: u64 = 3;
+
+/// The number of syncs that background work may still need after one of its calls.
+const FEW_SYNCS: u64 = 8;
 
 /// The number of reads that can fail in that time.
 const READ_ERRORS: u64 = 16;
@@ -101,8 +105,8 @@ struct Branch<'t> {
 struct Outage {
     /// That of the failpoint's effect.
     length: Nanos,
-    /// The fault that ends a server which the failpoint has left running.
-    restart: Option<Fault>,
+    /// The faults that end a server which the failpoint has left running.
+    restarts: Vec<Fault>,
 }
 
 /// Returns a run that equals that of the target up to one of its injection points, and has a failpoint there.
@@ -110,18 +114,19 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let branch = Branch::draw(target, cluster, draws);
     let Strike { point, action, .. } = branch.strike;
 
-    let Outage { length, restart } = branch.outage(draws);
-    let restarts = !matches!(action, Stall | Pause) || restart.is_some();
-    let back = restart.iter().map(end_of).fold(branch.start + length, Nanos::max);
-    let mut faults: Vec<Fault> = [branch.failpoint(length)].into_iter().chain(restart).collect();
+    let Outage { length, restarts } = branch.outage(draws);
+    let has_restart = !matches!(action, Stall | Pause) || !restarts.is_empty();
+    let back = restarts.iter().map(end_of).fold(branch.start + length, Nanos::max);
+    let mut faults: Vec<Fault> = [branch.failpoint(length)].into_iter().chain(restarts).collect();
 
     let mut reads_from = None;
     let end = match branch.follow_up {
         FollowUp::Majority => {
             let lag = branch.lag(back, draws);
-            // An error loses a single write, which the next one would cover.
-            reads_from = (action == Error).then_some(lag.end);
-            faults.extend(majority_with(point.node, target.entry.points.leader, lag, cluster, draws));
+            // An error or a race loses few writes, which the next ones would cover. So none may succeed after a race.
+            reads_from = matches!(action, Error | Stall).then_some(lag.end);
+            let swap = if action == Stall { branch.start + length } else { lag.end };
+            faults.extend(majority_with(point.node, target.entry.points.leader, (lag, swap), cluster, draws));
             faults[1..].iter().map(end_of).fold(back, Nanos::max)
         }
         // The call has come later than expected before, so the same branch would miss it again.
@@ -129,7 +134,7 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
             reads_from = Some(back);
             back + cluster.aftermath()
         }
-        FollowUp::FinalReads if restarts => back + MILLISECOND,
+        FollowUp::FinalReads if has_restart => back + MILLISECOND,
         FollowUp::FinalReads | FollowUp::Recovery => back + cluster.aftermath(),
     };
     let own = Mutation { faults, length: end, reads_from, aim: Some(target.aim), ..Mutation::default() };
@@ -142,11 +147,12 @@ impl<'t> Branch<'t> {
         let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, draws));
         let few_writes = in_millis(target.entry.pace.unwrap_or_default() * FEW_WRITES).max(brief).min(medium);
 
-        let strikes_one = matches!(strike.action, Kill | Crash | Error);
-        let must_show = target.fault.is_prompt || strike.fails_read() && target.is_first_try;
+        let sequel = target.fault.sequel;
+        let strikes_one = matches!(strike.action, Kill | Crash | Error) || sequel == Sequel::Restart;
+        let must_show = sequel != Sequel::Any || strike.fails_read() && target.is_first_try;
         let follow_up = if strikes_one && cluster.nodes >= 3 && (must_show || pick(&[true, true, false], draws)) {
             FollowUp::Majority
-        } else if target.is_first_try || target.fault.is_prompt || pick(&[true, false], draws) {
+        } else if target.is_first_try || sequel != Sequel::Any || pick(&[true, false], draws) {
             FollowUp::FinalReads
         } else {
             FollowUp::Recovery
@@ -166,14 +172,16 @@ impl<'t> Branch<'t> {
 
     fn outage(&self, draws: &mut Stream) -> Outage {
         let Branch { target, cluster, strike, follow_up, start, brief, medium, long, few_writes } = *self;
-        let lasting = |length| Outage { length, restart: None };
-        let ended_by = |restart| Outage { length: Nanos::ZERO, restart: Some(restart) };
+        let lasting = |length| Outage { length, restarts: Vec::new() };
+        let ended_by = |restart| Outage { length: Nanos::ZERO, restarts: vec![restart] };
         let answered = target.entry.points.answered.filter(|_| target.fault.needs_open_write());
 
         match strike.action {
             // A write that begins during the outage would come before the final reads.
             Kill | Crash | CrashAll if follow_up == FollowUp::FinalReads => lasting(MILLISECOND),
             Kill | Crash | CrashAll => lasting(pick(&[brief, brief, brief, medium], draws)),
+            Stall if target.fault.sequel == Sequel::Restart => self.race(draws),
+            Error if target.fault.sequel == Sequel::LateLoss => self.late_loss(draws),
             Error if let Some(answered) = answered => {
                 // Without the nodes that lag, the answer can take longer.
                 let margin = if follow_up == FollowUp::Majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
@@ -189,12 +197,60 @@ impl<'t> Branch<'t> {
                 // If this call stores the open write, another thread could soon store it too.
                 let answered = answered.filter(|_| target.is_first_try && target.entry.points.is_busy);
                 let delay = answered.map_or(few_writes, |time| in_millis(time).saturating_sub(start) + MILLISECOND);
-                Outage { length: delay + MILLISECOND, restart: Some(end.at(start + delay).lasting(MILLISECOND)) }
+                Outage { length: delay + MILLISECOND, restarts: vec![end.at(start + delay).lasting(MILLISECOND)] }
             }
             Stall => lasting(pick(&[brief, medium, long], draws)),
             Pause => lasting(medium),
             other => unreachable!("the hunt never chooses `{}`", other.word()),
         }
+    }
+
+    /// The other threads acknowledge some writes. The stalled one then gets the time to finish, but little more.
+    fn race(&self, draws: &mut Stream) -> Outage {
+        let Branch { target, cluster, strike, follow_up, start, brief, medium, few_writes, .. } = *self;
+        let few_syncs = in_millis(strike.point.sync_max * FEW_SYNCS) + MILLISECOND;
+        let longest = in_millis(Nanos(self.period().0 / 2)).min(cluster.timeout).max(few_writes);
+        let (length, work) = match (target.is_first_try, follow_up) {
+            (true, FollowUp::Majority) => (longest, few_syncs.max(cluster.time(AT_ONCE, draws))),
+            (true, _) => (longest, few_syncs),
+            (false, _) => (pick(&[few_writes, longest, medium], draws), pick(&[few_syncs, brief], draws)),
+        };
+
+        // Of two nodes, the other one would repair the damage.
+        let whom = if cluster.nodes == 2 { declared::Target::All } else { strike.point.node.into() };
+        let cuts_power = cluster.is_durable && !target.is_first_try && pick(&[true, false], draws);
+        let restart = if cuts_power { power_failure(whom) } else { declared::Kill::new().on(whom) };
+        Outage { length, restarts: vec![restart.at(start + length + work).lasting(MILLISECOND)] }
+    }
+
+    /// Estimates the time until the server repeats the call, which could repair the damage.
+    fn period(&self) -> Nanos {
+        // A failpoint is armed halfway from the previous call.
+        let InjectionPoint { time, armed_at, .. } = *self.strike.point;
+        self.target.entry.points.again.map_or((time - armed_at) * 2, |again| again.saturating_sub(time))
+    }
+
+    fn late_loss(&self, draws: &mut Stream) -> Outage {
+        let Branch { target, cluster, strike: Strike { point, .. }, start, medium, long, few_writes, .. } = *self;
+        let delay = match in_millis(Nanos(self.period().0 / 4 * 3)) {
+            most if target.is_first_try && target.entry.points.again.is_some() && most > few_writes => most.min(long),
+            _ if target.is_first_try => medium,
+            _ => pick(&[few_writes * 2, medium, long], draws),
+        };
+
+        let at = |fault: Fault| fault.at(start + delay).lasting(Nanos::ZERO);
+        let restarts = match point.call {
+            _ if !cluster.is_durable => vec![at(declared::Kill::new().on(point.node))],
+            // A server may restart only its workers, and then trusts the pages of its log. See `power_failure_after`.
+            CallKind::Sync if target.entry.points.is_busy => vec![power_failure_after(self.strike, delay, cluster)],
+            CallKind::Sync => {
+                let mut at_exit = power_failure(point.node.into()).lasting(Nanos::ZERO);
+                at_exit.timing.when = Some(Pattern { fact: "Ended".to_owned(), fields: Vec::new(), times: 1 });
+                vec![at(power_failure(point.node.into())), at_exit]
+            }
+            _ => vec![at(power_failure(point.node.into()))],
+        };
+        Outage { length: Nanos::ZERO, restarts }
     }
 
     fn failpoint(&self, length: Nanos) -> Fault {
@@ -212,7 +268,13 @@ impl<'t> Branch<'t> {
     /// Returns the time in which the other members of the last majority are cut off. The struck node is up at `back`.
     fn lag(&self, back: Nanos, draws: &mut Stream) -> Range<Nanos> {
         let Branch { target, cluster, strike, start, few_writes, .. } = *self;
-        if target.fault.is_prompt {
+        if strike.action == Stall {
+            // An earlier cut would move the call.
+            start + MILLISECOND..back
+        } else if target.fault.sequel == Sequel::LateLoss {
+            // The node must be needed for the last writes before its power fails.
+            back.saturating_sub(few_writes).max(start + MILLISECOND)..back
+        } else if target.fault.sequel == Sequel::PromptLoss {
             // The others miss only the write that is struck, so the run still has it at the same time.
             strike.point.armed_at..back
         } else if strike.fails_read() {
@@ -257,11 +319,11 @@ fn power_failure_after(Strike { point, .. }: Strike, delay: Nanos, cluster: &Clu
 }
 
 /// Returns two cuts, after which the only majority consists of the struck node and of others that have lagged. So the
-/// struck node must lead, and nobody can make up for what it has lost.
+/// struck node must lead, and nobody can make up for what it has lost. The second cut begins at `swap`.
 fn majority_with(
     struck: NodeId,
     leader: Option<NodeId>,
-    lag: Range<Nanos>,
+    (lag, swap): (Range<Nanos>, Nanos),
     cluster: &Cluster,
     draws: &mut Stream,
 ) -> [Fault; 2] {
@@ -275,7 +337,7 @@ fn majority_with(
     let cut = |target| Fault::from(Partition::new(Shape::Isolate(target)));
     [
         cut(lagging).at(lag.start).lasting(lag.end.saturating_sub(lag.start).max(MILLISECOND)),
-        cut(rest).at(lag.end).lasting(cluster.aftermath() + cluster.timeout),
+        cut(rest).at(swap).lasting(lag.end - swap + cluster.aftermath() + cluster.timeout),
     ]
 }
 
@@ -323,14 +385,17 @@ mod tests {
                 nodes,
                 timeout,
                 fixed_length,
+                written_length: timeout,
                 has_leaders,
                 has_actions,
                 is_durable,
                 shares_boots: false,
+                runs_commands: false,
                 start_up,
+                spares_first_start: false,
             };
 
-            let [lag, swap] = majority_with(struck, Some(leader), timeout..timeout * 2, &cluster, draws);
+            let [lag, swap] = majority_with(struck, Some(leader), (timeout..timeout * 2, timeout * 2), &cluster, draws);
             let (lagging, rest) = (cut_off(&lag), cut_off(&swap));
             assert!(!lagging.contains(&struck) && !lagging.contains(&leader) && !rest.contains(&struck));
             assert_eq!([lagging.len() + 1, nodes as usize - rest.len()], [nodes as usize / 2 + 1; 2]);

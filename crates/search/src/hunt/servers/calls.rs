@@ -67,12 +67,12 @@ impl<'a> Calls<'a> {
         let mut operations = Vec::from_iter(requests.rows.iter().map(|request| (request.arrival, request.kind)));
         operations.compact_sort();
 
-        let first_answer = requests.counted().find(|request| request.outcome == Outcome::Ok).map(|request| request.end);
         let acknowledgements = places.landmarks.iter().filter(|landmark| landmark.event == Milestone::Acknowledges);
-        let writes: Vec<Nanos> = match drawn.harness().abilities.runs_commands {
-            // Nobody knows what a test command writes.
-            true => requests.rows.iter().filter(|request| request.outcome == Outcome::Ok).map(|it| it.end).collect(),
-            false => acknowledgements.map(|landmark| landmark.time).collect(),
+        let writes = Vec::from_iter(acknowledgements.map(|landmark| landmark.time));
+        let first_answer = match drawn.harness().abilities.runs_commands {
+            // Their clients begin by asking which commands there are.
+            true => writes.first().copied(),
+            false => requests.counted().find(|request| request.outcome == Outcome::Ok).map(|request| request.end),
         };
 
         let stakes = stakes(&places.calls, &writes);
@@ -182,10 +182,13 @@ impl<'a> Calls<'a> {
         let open = self.all_writes.iter().filter(|it| it.has_changed_data && it.open.contains(&self.all[first].time));
         let answered = open.min_by_key(|write| write.open.end);
         let leader = self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node));
+        let own = &self.all[first];
+        let is_repetition = |call: &&ObservedCall| (call.node, call.place.id) == (own.node, own.place.id);
         InjectionPoints {
             own: self.point(first),
             sync: self.next_sync(first).map(|index| self.point(index)),
             later: (!following.is_empty()).then(|| self.point(pick(&following, draws))),
+            again: self.all[first + 1..].iter().find(is_repetition).map(|call| call.time),
             stake: self.stakes[first],
             is_busy: indexes.iter().filter(|index| self.has_data(**index)).count() >= (self.writes / 2).max(BUSY_MIN),
             after: self.circumstances(first).join(" "),

@@ -30,13 +30,18 @@ pub struct Cluster {
     pub nodes: u32,
     pub timeout: Nanos,
     pub fixed_length: Option<Nanos>,
+    /// That of the scenario's own runs.
+    pub written_length: Nanos,
     pub has_leaders: bool,
     pub has_actions: bool,
     pub is_durable: bool,
     /// Whether the servers start before each run, and the user has not said how.
     pub shares_boots: bool,
+    pub runs_commands: bool,
     /// The earliest time at which a client has got an answer in any run.
     pub start_up: Option<Nanos>,
+    /// Whether the places at which there is no data to lose still wait for the others.
+    pub spares_first_start: bool,
 }
 
 impl Cluster {
@@ -48,11 +53,14 @@ impl Cluster {
             nodes: swarm.plain().scenario().file.nodes,
             timeout: swarm.plain().base_timeout(),
             fixed_length: fixed_length(swarm.declared()),
+            written_length: swarm.declared().file.run.length,
             has_leaders: harness.hides_leaders.is_none(),
             has_actions: !harness.abilities.planned_faults.is_empty(),
             is_durable: harness.abilities.is_durable,
             shares_boots: harness.abilities.has_setup && !swarm.declared().file.config.contains_key("boot_seed"),
+            runs_commands: harness.abilities.runs_commands,
             start_up: None,
+            spares_first_start: true,
         }
     }
 

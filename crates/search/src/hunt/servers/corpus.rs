@@ -6,7 +6,7 @@ mod handover;
 use super::calls::Stake;
 use super::cluster::Cluster;
 use super::coverage::{Coverage, CoveredPlace, InjectionPoint, InjectionPoints};
-use super::faults::{Class, FAULTS_MAX, PlaceFault};
+use super::faults::{Class, FAULTS_MAX, Lane, PlaceFault, Sequel};
 use super::mutation::{end_of, start_of};
 use super::pairs::{Aim, Tries};
 use super::steps::Step;
@@ -23,13 +23,19 @@ use std::sync::Arc;
 
 /// The number of recent runs that each place remembers.
 const ENTRIES_MAX: usize = 8;
+const ENTRIES_DRAWN: usize = 4;
 /// A place with acknowledged data to lose counts this many times as much as one without.
 const WEIGHT_OF_DATA: u64 = 16;
 
 /// Servers have hundreds of places that log and few that rename, so the classes take turns in this order.
-const TURNS: [Class; 16] = {
+#[rustfmt::skip]
+const TURNS: [Lane; 20] = {
     use Class::{Log, Metadata, Read, Send, Sync, Write};
-    [Metadata, Sync, Write, Metadata, Sync, Log, Metadata, Send, Sync, Read, Metadata, Write, Sync, Log, Metadata, Send]
+    use Lane::{LateErrors, Of, Races};
+    [
+        Of(Metadata), Of(Sync), Of(Write), Races, Of(Metadata), Of(Sync), Of(Log), Of(Metadata), Races, Of(Send),
+        Of(Sync), Of(Read), Of(Metadata), LateErrors, Of(Write), Races, Of(Sync), Of(Log), Of(Metadata), Of(Send),
+    ]
 };
 
 #[derive(Default)]
@@ -39,7 +45,7 @@ pub struct Corpus {
     injected: SortedSet<PlaceId>,
     branches: u64,
     crash_states: u64,
-    /// The index in [`TURNS`] from which the next branch looks for its class.
+    /// The index in [`TURNS`] from which the next branch looks for its lane.
     turn: usize,
 }
 
@@ -97,6 +103,11 @@ impl Entry {
         self.job.mutation.as_ref().is_some_and(|mutation| mutation.length <= self.points.own.time)
     }
 
+    fn is_before_faults(&self) -> bool {
+        let is_later = |fault| self.points.own.time < start_of(fault);
+        self.job.mutation.as_ref().is_some_and(|mutation| mutation.faults.iter().all(is_later))
+    }
+
     /// Further cuts could then leave no majority at all.
     fn is_during_fault(&self) -> bool {
         let InjectionPoint { armed_at, time, .. } = self.points.own;
@@ -113,10 +124,10 @@ pub struct Target<'a> {
     pub aim: Aim,
 }
 
-/// How far a place has got through its faults.
+/// How far a place has got through its faults in one lane.
 #[derive(Clone, Copy)]
 struct Progress {
-    class: Class,
+    lane: Lane,
     /// The number of turns that all of them have had.
     round: u32,
     /// The next one.
@@ -136,12 +147,30 @@ impl PlaceState {
         self.call.map_or(0, |call| Class::of(call).faults(cluster).count())
     }
 
-    fn progress(&self, cluster: &Cluster) -> Option<Progress> {
-        let class = self.class()?;
-        let possible =
-            class.faults(cluster).filter(|(_, fault)| self.entries.iter().any(|it| it.allows(*fault, cluster)));
-        let (position, (rank, fault)) = possible.enumerate().min_by_key(|(_, (rank, _))| self.tries[*rank].round())?;
-        Some(Progress { class, round: self.tries[rank].round(), fault, rank, position })
+    fn progress(&self, cluster: &Cluster) -> Vec<Progress> {
+        let Some(class) = self.class() else { return Vec::new() };
+        let in_lane = |lane: Lane| {
+            let is_possible = |fault: PlaceFault| self.entries.iter().any(|it| it.allows(fault, cluster));
+            let possible = class.faults(cluster).filter(|(_, fault)| fault.lane(class) == lane && is_possible(*fault));
+            let (position, (rank, fault)) =
+                possible.enumerate().min_by_key(|(_, (rank, _))| self.tries[*rank].round())?;
+            Some(Progress { lane, round: self.tries[rank].round(), fault, rank, position })
+        };
+        [Lane::Of(class), Lane::Races, Lane::LateErrors].into_iter().filter_map(in_lane).collect()
+    }
+
+    /// Returns whether its calls go on next to the requests, and are neither a part of them nor of a start.
+    fn is_in_background(&self) -> bool {
+        let repeats = 2 * self.entries.iter().filter(|entry| entry.points.again.is_some()).count() > self.entries.len();
+        self.stake > Stake::Nothing
+            && !self.entries.iter().any(|entry| entry.points.is_busy)
+            && (repeats || self.entries.iter().any(Entry::is_before_faults))
+    }
+
+    /// Returns whether its pairs in a lane come after all others of their round.
+    fn is_unlikely(&self, lane: Lane, cluster: &Cluster) -> bool {
+        let suits = matches!(lane, Lane::Of(_)) || self.is_in_background();
+        !suits || cluster.spares_first_start && self.stake == Stake::Nothing
     }
 
     /// Notes the result of a branch from the run with this seed.
@@ -162,7 +191,7 @@ impl PlaceState {
         1 + weight * rarity(runs).isqrt() * 64 / (1 + position as u64).pow(2)
     }
 
-    /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
+    /// Takes the least tried circumstances. The prefix is most of the cost, so the shortest of a few wins then.
     fn choose_entry(&mut self, fault: PlaceFault, cluster: &Cluster, draws: &mut Stream) -> &Entry {
         // The faults of a plan go on after a failpoint, and make its branch long.
         let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
@@ -173,13 +202,16 @@ impl PlaceState {
                 !points.is_sole_write,
             ])
         };
-        let rank =
-            |it: &Entry| (it.misses, it.job.plan != cluster.short, it.is_after_faults(), hides_loss(it), tries(it));
+        let hides_race = |entry: &Entry| fault.sequel == Sequel::Restart && entry.is_during_fault();
+        let rank = |it: &Entry| {
+            (it.misses, it.job.plan != cluster.short, it.is_after_faults(), hides_race(it), hides_loss(it), tries(it))
+        };
         let possible = self.entries.iter().filter(|entry| entry.allows(fault, cluster));
         let least = possible.clone().map(rank).min();
         let fresh: Vec<&Entry> = possible.filter(|entry| Some(rank(entry)) == least).collect();
 
-        let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), |entry| entry.points.own.time);
+        let drawn = (0..ENTRIES_DRAWN).map(|_| pick(&fresh, draws));
+        let entry = drawn.min_by_key(|entry| entry.points.own.time).expect("some are drawn");
         *self.tries_after.entry(entry.points.after.clone()).or_default() += 1;
         entry
     }
@@ -291,24 +323,35 @@ impl Corpus {
 
     /// Returns whether a pair of a place and a fault has had no try.
     pub fn has_untried_pairs(&self, cluster: &Cluster) -> bool {
-        self.places.values().any(|state| state.progress(cluster).is_some_and(|progress| progress.round == 0))
+        self.places.values().any(|state| state.progress(cluster).iter().any(|progress| progress.round == 0))
+    }
+
+    /// Returns whether one of those has acknowledged data to lose.
+    pub fn has_untried_pairs_with_data(&self, cluster: &Cluster) -> bool {
+        let with_data = self.places.values().filter(|state| state.stake > Stake::Nothing);
+        with_data.flat_map(|state| state.progress(cluster)).any(|progress| progress.round == 0)
     }
 
     /// Chooses a place and a fault for a branch, unless the corpus is empty.
     pub fn next_target(&mut self, cluster: &Cluster, draws: &mut Stream) -> Option<Target<'_>> {
-        let all = self.places.iter().filter_map(|(place, state)| Some((*place, state, state.progress(cluster)?)));
-        let urgency = |(_, state, progress): &(_, &PlaceState, Progress)| (progress.round, state.is_for_other_shard);
-        let first @ (round, _) = all.clone().map(|it| urgency(&it)).min()?;
-        let due = Vec::from_iter(all.filter(|it| urgency(it) == first));
+        let all = self
+            .places
+            .iter()
+            .flat_map(|(place, state)| state.progress(cluster).into_iter().map(move |it| (*place, state, it)));
+        let all = Vec::from_iter(all);
+        let urgency = |(_, state, progress): &(_, &PlaceState, Progress)| {
+            (progress.round, state.is_unlikely(progress.lane, cluster), state.is_for_other_shard)
+        };
+        let first @ (round, ..) = all.iter().map(urgency).min()?;
+        let due = Vec::from_iter(all.into_iter().filter(|it| urgency(it) == first));
 
-        let exists = |class: &Class| due.iter().any(|(.., progress)| progress.class == *class);
-        let (turn, class) = TURNS.into_iter().enumerate().cycle().skip(self.turn).find(|(_, class)| exists(class))?;
+        let exists = |lane: &Lane| due.iter().any(|(.., progress)| progress.lane == *lane);
+        let (turn, lane) = TURNS.into_iter().enumerate().cycle().skip(self.turn).find(|(_, lane)| exists(lane))?;
         self.turn = turn + 1;
 
         // Chance decides only between places that are nearly equal.
-        let of_class = due.into_iter().filter(|(.., progress)| progress.class == class);
-        let scored =
-            of_class.map(|(place, state, it)| (state.promise(it.position) * (64 + draws.below(64)), place, it));
+        let in_lane = due.into_iter().filter(|(.., progress)| progress.lane == lane);
+        let scored = in_lane.map(|(place, state, it)| (state.promise(it.position) * (64 + draws.below(64)), place, it));
         let (_, place, Progress { fault, rank, .. }) = scored.max_by_key(|(score, ..)| *score)?;
 
         let state = self.places.get_mut(&place)?;

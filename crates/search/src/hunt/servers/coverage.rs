@@ -50,6 +50,9 @@ pub struct InjectionPoints {
     /// The first sync from then on.
     pub sync: Option<InjectionPoint>,
     pub later: Option<InjectionPoint>,
+    /// The time of its node's next call at the same place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub again: Option<Nanos>,
     #[serde(default)]
     pub stake: Stake,
     /// Whether the place has had a call for at least every second write.

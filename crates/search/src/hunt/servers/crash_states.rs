@@ -5,6 +5,7 @@
 
 use super::branch::RANDOM_DISKS;
 use super::calls::Calls;
+use super::cluster::Cluster;
 use super::corpus::CoverageEntry;
 use super::coverage::InjectionPoint;
 use super::faults::Class;
@@ -100,12 +101,13 @@ fn candidates(calls: &Calls, known: &SortedMap<PlaceId, CoverageEntry>, draws: &
 pub fn try_some(
     (calls, Observed { disks, work, .. }): (&Calls, &Observed),
     known: &SortedMap<PlaceId, CoverageEntry>,
-    is_durable: bool,
+    &Cluster { is_durable, spares_first_start, .. }: &Cluster,
     draws: &mut Stream,
 ) -> Restarts {
     let (mut restarts, mut spent) = (Restarts::default(), 0_u64);
     let Some(disks) = disks else { return restarts };
     let mut candidates = candidates(calls, known, draws);
+    candidates.retain(|candidate| !spares_first_start || calls.has_data(candidate.call));
 
     for _ in 0..DRAWS_MAX {
         // At least half of the next restart must fit.

@@ -95,7 +95,7 @@ impl Servers<'_> {
 
         match failure_of(drawn, finished) {
             None if coverage.allows_injection() && !matches!(summary.ending, Ending::Undecided(_)) => {
-                coverage.restarts = crash_states::try_some(seen, &self.known, self.cluster.is_durable, draws);
+                coverage.restarts = crash_states::try_some(seen, &self.known, &self.cluster, draws);
             }
             // The evidence of the other failures names their cause.
             Some((reason, _)) if reason.lets_run_go_on() => {

@@ -16,6 +16,15 @@ pub enum Class {
     Send,
 }
 
+/// The pairs of a place and a fault that wait for the same turns.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Lane {
+    Of(Class),
+    /// These two are meant for work in the background. A large server would never get to them at the end of a class.
+    Races,
+    LateErrors,
+}
+
 /// A fault at a place.
 #[derive(Clone, Copy, Debug)]
 pub struct PlaceFault {
@@ -23,14 +32,34 @@ pub struct PlaceFault {
     pub position: Position,
     /// The `choice` of a power failure in its first try.
     pub disk: u32,
-    /// Whether the power fails as soon as a write has succeeded despite an error, before anybody can cover its loss.
-    pub is_prompt: bool,
+    pub sequel: Sequel,
+}
+
+/// What must follow a fault, because its damage shows only then.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sequel {
+    /// The branch draws it.
+    Any,
+    /// The power fails as soon as a write has succeeded despite an error, before anybody can cover its loss.
+    PromptLoss,
+    /// It fails much later, when the server has built on the call that has failed.
+    LateLoss,
+    /// A stalled thread finishes work that the others have outdated, and then the server must rely on its files.
+    Restart,
 }
 
 impl PlaceFault {
     /// Returns whether it may lose nothing but the client's write that is open at its call.
     pub fn needs_open_write(self) -> bool {
-        self.is_prompt || (self.action, self.position) == (Stall, Before)
+        self.sequel == Sequel::PromptLoss || (self.action, self.position, self.sequel) == (Stall, Before, Sequel::Any)
+    }
+
+    pub fn lane(self, class: Class) -> Lane {
+        match self.sequel {
+            Sequel::Any | Sequel::PromptLoss => Lane::Of(class),
+            Sequel::LateLoss => Lane::LateErrors,
+            Sequel::Restart => Lane::Races,
+        }
     }
 }
 
@@ -51,14 +80,16 @@ const KEEPS_NAMES: u32 = 2;
 const KEEPS_ALL_BUT_ONE: u32 = 3;
 
 const fn fault(action: FailpointAction, position: Position) -> PlaceFault {
-    PlaceFault { action, position, disk: KEEPS_NOTHING, is_prompt: false }
+    PlaceFault { action, position, disk: KEEPS_NOTHING, sequel: Sequel::Any }
 }
 
 const fn loss(action: FailpointAction, position: Position, disk: u32) -> PlaceFault {
-    PlaceFault { action, position, disk, is_prompt: false }
+    PlaceFault { action, position, disk, sequel: Sequel::Any }
 }
 
-const PROMPT_ERROR: PlaceFault = PlaceFault { is_prompt: true, ..fault(Error, Before) };
+const PROMPT_ERROR: PlaceFault = PlaceFault { sequel: Sequel::PromptLoss, ..fault(Error, Before) };
+const LATE_ERROR: PlaceFault = PlaceFault { sequel: Sequel::LateLoss, ..fault(Error, Before) };
+const RACE: PlaceFault = PlaceFault { sequel: Sequel::Restart, ..fault(Stall, Before) };
 
 /// No class has more faults.
 pub const FAULTS_MAX: usize = AT_METADATA.len();
@@ -71,6 +102,8 @@ const AT_METADATA: &[PlaceFault] = &[
     fault(Kill, Before),
     fault(Stall, Before),
     loss(CrashAll, BeforeNextSync, KEEPS_ALL_BUT_ONE),
+    RACE,
+    LATE_ERROR,
 ];
 const AT_SYNC: &[PlaceFault] = &[
     fault(Kill, After),
@@ -79,9 +112,18 @@ const AT_SYNC: &[PlaceFault] = &[
     loss(Crash, Before, KEEPS_ALL_BUT_ONE),
     PROMPT_ERROR,
     loss(CrashAll, Before, KEEPS_NOTHING),
+    RACE,
+    LATE_ERROR,
 ];
-const AT_WRITE: &[PlaceFault] =
-    &[fault(Error, Before), fault(Stall, Before), fault(Kill, After), fault(Crash, Later), PROMPT_ERROR];
+const AT_WRITE: &[PlaceFault] = &[
+    fault(Error, Before),
+    fault(Stall, Before),
+    fault(Kill, After),
+    fault(Crash, Later),
+    PROMPT_ERROR,
+    RACE,
+    LATE_ERROR,
+];
 const AT_READ: &[PlaceFault] = &[fault(Error, Before)];
 /// A line of the log or a packet announces a new state, which a pause outdates.
 const AT_OUTPUT: &[PlaceFault] =
@@ -113,7 +155,7 @@ impl Class {
             Class::Read => AT_READ,
             Class::Log | Class::Send => AT_OUTPUT,
         };
-        let cuts_power = |fault: &PlaceFault| fault.action.is_power_failure() || fault.is_prompt;
+        let cuts_power = |fault: &PlaceFault| fault.action.is_power_failure() || fault.sequel == Sequel::PromptLoss;
         all.iter().copied().enumerate().filter(move |(_, fault)| cluster.is_durable || !cuts_power(fault))
     }
 }

@@ -7,12 +7,14 @@ pub enum Turn {
     Short,
     /// An episode that has led to a rare place, with other times, targets and clients.
     Again,
+    /// A run whose packets overtake each other.
+    Reordering,
     Plan,
     Own,
 }
 
-const LEAST: [(Turn, u64); 5] =
-    [(Turn::Branch, 5), (Turn::Short, 4), (Turn::Again, 2), (Turn::Plan, 1), (Turn::Own, 1)];
+const LEAST: [(Turn, u64); 6] =
+    [(Turn::Branch, 5), (Turn::Short, 4), (Turn::Again, 2), (Turn::Reordering, 1), (Turn::Plan, 1), (Turn::Own, 1)];
 
 /// The yield of a kind all of whose recent runs have reached something new.
 const FULL: u64 = 1 << 10;
@@ -94,7 +96,7 @@ mod tests {
         let runs_of = |fruitful: Turn, counted: Turn| {
             let mut shares = Shares::default();
             let turn = |_| {
-                let turn = shares.next(|turn| turn != Turn::Own);
+                let turn = shares.next(|turn| turn != Turn::Own && turn != Turn::Reordering);
                 shares.learn(turn, turn == fruitful, false);
                 turn
             };

@@ -6,7 +6,7 @@ use super::mutation::{Mutation, end_of, start_of};
 use super::{MILLISECOND, in_millis};
 use crate::hunt::strategy::pick;
 use Begins::{After, During, Later};
-use Does::{Cut, Divide, KillAfterActions, LosePower, Pause, Restart, SlowLinks, StallDisk};
+use Does::{Cut, Divide, KillAfterActions, LosePower, Pause, Reorder, Restart, SlowLinks, StallDisk};
 use Whom::{All, Follower, Leader, One, Others};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
@@ -15,7 +15,7 @@ use splitbrain_engine::config::LinkChange;
 use splitbrain_engine::faults::declared::{
     self, Crash, Degrade, DiskStall, Fault, Hold, Kill, Length, Partition, Shape, Stop, Target, Unsynced,
 };
-use splitbrain_engine::network::latency::Latency;
+use splitbrain_engine::network::latency::{Latency, LogNormal};
 
 /// The time between the starts of two steps that are independent. It is short enough for them to overlap.
 const GAP: Tenths = 0..=20;
@@ -23,6 +23,10 @@ const GAP: Tenths = 0..=20;
 const PILE_UP: Tenths = 2..=10;
 /// The number of timeouts for which a fault that reacts to actions waits for some.
 const REACTION_TIMEOUTS: u64 = 6;
+/// For reordering: the longest run, the median delay, and the factor from that to the 99th percentile.
+const REORDER_TIMEOUTS_MAX: u64 = 100;
+const TYPICAL_DELAY: Tenths = 3..=12;
+const SPREAD_OF_DELAYS: u64 = 100;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Step {
@@ -42,6 +46,8 @@ enum Does {
     Restart,
     LosePower,
     SlowLinks,
+    /// Packets overtake each other, and some arrive after their sender has given up.
+    Reorder,
     /// A partition of any shape.
     Divide,
     /// Much of the work of an action follows its answer.
@@ -77,6 +83,9 @@ const fn step(does: Does, on: Whom, begins: Begins) -> Step {
     Step { does, on, begins }
 }
 
+/// A race between messages needs no other fault.
+pub const REORDERING: Step = step(Reorder, All, Later);
+
 /// The steps that a hunt first tries alone.
 const ALONE: [Step; 4] = [
     step(LosePower, All, Later),
@@ -98,7 +107,7 @@ const HINDRANCES: [(Does, Whom); 7] = [
 
 // The shares in random episodes.
 const LENGTHS: [usize; 5] = [1, 2, 2, 3, 3];
-const DOINGS: [Does; 16] = [
+const DOINGS: [Does; 17] = [
     Restart,
     Restart,
     Restart,
@@ -114,6 +123,7 @@ const DOINGS: [Does; 16] = [
     StallDisk,
     StallDisk,
     SlowLinks,
+    Reorder,
     KillAfterActions,
 ];
 const TARGETS: [Whom; 8] = [Leader, Leader, Leader, One, One, Others, Follower, All];
@@ -194,7 +204,7 @@ impl Cluster {
     fn fitted(&self, step: Step) -> Option<Step> {
         let is_alone = self.nodes == 1;
         let on = match (step.does, step.on) {
-            (SlowLinks | Divide | KillAfterActions, _) => All,
+            (SlowLinks | Reorder | Divide | KillAfterActions, _) => All,
             (_, Others | Follower) if is_alone => return None,
             _ if is_alone => One,
             (_, Leader) if !self.has_leaders => One,
@@ -203,7 +213,7 @@ impl Cluster {
             (_, on) => on,
         };
         let fits = match step.does {
-            Cut | SlowLinks | Divide => !is_alone,
+            Cut | SlowLinks | Reorder | Divide => !is_alone,
             LosePower => self.is_durable,
             KillAfterActions => self.has_actions,
             Pause | StallDisk | Restart => true,
@@ -249,7 +259,11 @@ impl Cluster {
                 Restart | LosePower => brief,
                 Cut | Pause | SlowLinks | Divide => pick(&[medium, medium, long], draws),
                 StallDisk if self.nodes == 1 => medium,
-                StallDisk => long,
+                // Each exchange is one chance, and the user has fitted the length of a run to their number.
+                Reorder if steps.len() == 1 => {
+                    in_millis(self.written_length.clamp(long, self.timeout * REORDER_TIMEOUTS_MAX))
+                }
+                StallDisk | Reorder => long,
                 KillAfterActions => self.timeout * REACTION_TIMEOUTS,
             };
 
@@ -305,9 +319,12 @@ impl Cluster {
                 Shutdown::Stop => Stop::new().on(target),
             },
             LosePower => power_failure(target),
-            SlowLinks => {
-                let latency = Some(Latency::Uniform(Span::new(Nanos::ZERO, self.time(BRIEF, draws))));
-                Degrade::new(LinkChange { latency, ..LinkChange::default() }).into()
+            SlowLinks => with_latency(Latency::Uniform(Span::new(Nanos::ZERO, self.time(BRIEF, draws)))),
+            // Nobody knows the timers of the servers, and a packet must be later than all its repetitions. So the
+            // delays spread over several orders of magnitude.
+            Reorder => {
+                let (median, max) = (self.time(TYPICAL_DELAY, draws), Some(self.time(LONG, draws)));
+                with_latency(Latency::LogNormal(LogNormal { median, p99: median * SPREAD_OF_DELAYS, max }))
             }
             Divide => pick(&[Fault::from(Partition::new(Shape::Any)), Fault::from(Hold::new(Shape::Any))], draws),
             KillAfterActions => {
@@ -319,6 +336,10 @@ impl Cluster {
         };
         fault.at(at).lasting(length)
     }
+}
+
+fn with_latency(latency: Latency) -> Fault {
+    Degrade::new(LinkChange { latency: Some(latency), ..LinkChange::default() }).into()
 }
 
 /// Moves a fault from a run of one length to the same part of a shorter run.
