@@ -19,15 +19,20 @@ pub use rate::{Hypothesis, NARROWING, PerMillion, Rate};
 
 use crate::shrink::Reason;
 use rayon::prelude::*;
-use runs::{Outcome, Run};
+use runs::{Outcome, Purpose, Run};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::interrupt;
 use splitbrain_scenario::{RunOptions, Runnable, ScenarioFile};
 
-/// A control with so many failures and seeds ends early. More would hardly shorten the later searches.
-const ENOUGH: Rate = Rate { failed: 8, seeds: 16 };
+/// A control ends early with so many failures. More would hardly shorten the later searches.
+const ENOUGH_FAILURES: u32 = 5;
+/// It must also show later whether the failure has become more frequent, and so takes this many seeds or runs.
+const ENOUGH_SEEDS: u32 = 16;
+const ENOUGH_RUNS: u64 = 20;
+/// The measurement that is compared with it makes up for that small sample.
+const FAILURES_OF_COMPARISON: u32 = 24;
 
 /// Prepares a scenario, unless it is invalid.
 pub type Load<'a> = &'a (dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>> + Sync);
@@ -41,6 +46,9 @@ pub struct Control {
     /// The time at which the last failpoint has struck in the stored run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub strike: Option<Nanos>,
+    /// Whether another known bug can have caused some of those failures.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shared: bool,
 }
 
 /// What the runs of a search have shown.
@@ -127,6 +135,8 @@ pub struct Stored<'a> {
     pub seed: u64,
     /// The check that has failed, or `stalled`.
     pub check: &'a str,
+    /// What was observed. A scenario does not say.
+    pub evidence: Option<&'a str>,
     /// The indexes of the faults that had an effect, if its file has them.
     pub struck: Option<&'a [usize]>,
     /// Scenarios and the files of earlier releases have none.
@@ -137,7 +147,12 @@ impl Stored<'_> {
     /// Returns what a search must exclude before the failure counts as fixed.
     pub fn hypothesis(&self) -> Hypothesis {
         let assumed = Hypothesis::Assumed(self.ready.kind().replay.assumed_one_in);
-        self.control.map_or(assumed, |control| Hypothesis::Measured(control.rate))
+        let Some(Control { rate, shared, .. }) = self.control else { return assumed };
+
+        // A shared rate is only an upper bound.
+        let measured = Hypothesis::Measured(rate);
+        let is_too_high = shared && measured.seeds_needed().is_some_and(|seeds| Some(seeds) < assumed.seeds_needed());
+        if is_too_high { assumed } else { measured }
     }
 
     /// Measures the control, with this many seeds or else within the usual budget. Returns `None` after an
@@ -148,23 +163,37 @@ impl Stored<'_> {
             let (aim, options) = (self.aim()?, RunOptions { places: true, ..RunOptions::default() });
             aim.time_among(&self.ready.run_with(self.seed, options).observations.places.strikes)
         });
-        let rate =
-            Stored { control: Some(Control { rate: Rate::default(), strike }), ..*self }.rate(seeds, progress)?;
-        Some(Control { rate, strike })
+        let control = Control { rate: Rate::default(), strike, shared: false };
+        let is_enough =
+            |rate: Rate, runs| rate.failed >= ENOUGH_FAILURES && (rate.seeds >= ENOUGH_SEEDS || runs >= ENOUGH_RUNS);
+        let rate = Stored { control: Some(control), ..*self }.count(seeds, &is_enough, progress)?;
+        Some(Control { rate, ..control })
     }
 
-    /// Counts the other seeds that show the failure today. Returns `None` after an interrupt.
-    pub fn rate(&self, seeds: Option<u64>, progress: &mut dyn FnMut(u64)) -> Option<Rate> {
+    /// Repeats the control with today's programs. Returns `None` after an interrupt.
+    pub fn rate(&self, progress: &mut dyn FnMut(u64)) -> Option<Rate> {
+        let is_enough = |rate: Rate, _| {
+            rate.failed >= FAILURES_OF_COMPARISON || rate.passed() >= ENOUGH_SEEDS && rate.failed >= ENOUGH_FAILURES
+        };
+        self.count(None, &is_enough, progress)
+    }
+
+    /// Counts the other seeds that fail for the stored reason. Another bug of the same check must not raise the rate.
+    fn count(
+        &self,
+        seeds: Option<u64>,
+        is_enough: &dyn Fn(Rate, u64) -> bool,
+        progress: &mut dyn FnMut(u64),
+    ) -> Option<Rate> {
         let runs_max = self.ready.kind().replay.runs_of_control;
         let (mut rate, mut all_runs) = (Rate::default(), 0);
-        for (runs, count) in self.other_seeds(seeds.unwrap_or(runs_max)).zip(1..) {
+        for (runs, count) in self.other_seeds(seeds.unwrap_or(runs_max), Purpose::Control).zip(1..) {
             progress(count);
             all_runs += runs.len() as u64;
             rate.seeds += u32::from(self.is_tested_by(&runs));
-            rate.failed += u32::from(runs.iter().any(|run| run.shows(self.check)));
+            rate.failed += u32::from(runs.iter().any(|run| self.has_its_reason(run)));
 
-            let has_enough = rate.failed >= ENOUGH.failed && rate.seeds >= ENOUGH.seeds;
-            if seeds.is_none() && (has_enough || all_runs >= runs_max) {
+            if seeds.is_none() && (is_enough(rate, all_runs) || all_runs >= runs_max) {
                 break;
             }
         }
@@ -186,7 +215,7 @@ impl Stored<'_> {
         }
 
         let (budget, needed) = (self.ready.kind().replay, self.hypothesis().seeds_needed());
-        for runs in self.other_seeds(seeds.unwrap_or(budget.seeds_max)) {
+        for runs in self.other_seeds(seeds.unwrap_or(budget.seeds_max), Purpose::Search) {
             findings.seeds += 1;
             findings.tested += u64::from(self.is_tested_by(&runs));
             progress(findings.seeds);

@@ -5,7 +5,7 @@ mod judgement;
 use crate::args::ReplayArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::control::{Searcher, stored};
-use crate::shared::failures::write;
+use crate::shared::failures::{mark_shared_controls, write};
 use crate::shared::files::{in_folder, json_files};
 use crate::shared::host::{self, Differences};
 use crate::shared::open::{Opened, failing_seed, load, playable};
@@ -257,6 +257,7 @@ fn replay(
     let file = updated(&opened, recorded.clone(), &mut replayed, args, searcher);
     if file != recorded {
         write(path.to_owned(), &file)?;
+        mark_shared_controls(path.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new(".")))?;
     }
     Ok(replayed)
 }
@@ -280,7 +281,8 @@ fn updated(
     }
 
     let is_broken = replayed.answer == Answer::StillFails && replayed.state != "fails differently";
-    let wants_control = args.accept.is_some() || args.update && (file.control.is_none() || args.search.is_some());
+    let lacks_own = file.control.is_none_or(|control| control.shared);
+    let wants_control = args.accept.is_some() || args.update && (lacks_own || args.search.is_some());
     if is_broken
         && wants_control
         && let Some(control) = searcher.control(opened.entry, &file, args.search)
@@ -344,7 +346,7 @@ fn replay_scenario(opened: &Opened, seeds: Option<u64>, searcher: Searcher) -> R
 
     if let Some(check) = file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled")) {
         let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
-        let stored = Stored { ready, load, seed, check, struck: None, control: None };
+        let stored = Stored { ready, load, seed, check, evidence: None, struck: None, control: None };
         return Ok(judge(searcher, &stored, &finished, seeds, None));
     }
 

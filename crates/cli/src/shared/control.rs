@@ -18,7 +18,8 @@ pub(crate) struct Searcher<'a> {
 }
 
 pub(crate) fn stored<'a>(file: &'a FailureFile, ready: &'a dyn Runnable, load: Load<'a>) -> Stored<'a> {
-    Stored { ready, load, seed: file.seed.0, check: &file.check, struck: file.struck.as_deref(), control: file.control }
+    let FailureFile { seed, check, evidence, struck, control, .. } = file;
+    Stored { ready, load, seed: seed.0, check, evidence: Some(evidence), struck: struck.as_deref(), control: *control }
 }
 
 impl Searcher<'_> {
@@ -37,7 +38,7 @@ impl Searcher<'_> {
     /// Repeats the control with today's programs.
     pub fn rate(self, entry: &Entry, file: &FailureFile) -> Option<Rate> {
         let what = format!("rate of {}", file.check);
-        reopened(entry, file, |stored| self.run(&what, |progress| stored.rate(None, progress)))
+        reopened(entry, file, |stored| self.run(&what, |progress| stored.rate(progress)))
     }
 }
 

@@ -13,6 +13,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
+use splitbrain_search::replay::Control;
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -33,6 +34,20 @@ pub(crate) fn kind_of(file: &FailureFile) -> FailureKind {
 /// Returns the failures of a scenario that a folder has, and that are not marked as fixed.
 pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<(PathBuf, FailureFile)> {
     files(folder).filter(|(_, file)| file.id == scenario.id && file.fixed.is_none()).collect()
+}
+
+/// Marks each control that may have counted another open failure of the folder.
+pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
+    let open = Vec::from_iter(files(folder).filter(|(_, file)| file.fixed.is_none()));
+    for (path, file) in &open {
+        let mut others = open.iter().filter(|(other, it)| other != path && it.id == file.id).map(|(_, it)| kind_of(it));
+        // A copy of the file is no other bug.
+        let is_shared = others.any(|other| other != kind_of(file) && other.can_pass_for(&kind_of(file)));
+        if let Some(control) = file.control.filter(|control| is_shared && !control.shared) {
+            write(path.clone(), &FailureFile { control: Some(Control { shared: true, ..control }), ..file.clone() })?;
+        }
+    }
+    Ok(())
 }
 
 /// Repeats a seed, and describes its failure if it has one.

@@ -108,6 +108,12 @@ impl FailureKind {
                 && self.cause.as_ref().zip(other.cause.as_ref()).is_some_and(is_same_loss)
     }
 
+    /// Returns whether the faults of another failure can cause this one too, with evidence that looks the same.
+    pub fn can_pass_for(&self, other: &FailureKind) -> bool {
+        let anywhere = other.cause.clone().map(|cause| Cause { site: None, ..cause });
+        self.covers(&FailureKind { reason: other.reason.clone(), cause: anywhere })
+    }
+
     /// Returns the index of another failure whose bug could explain this one too. Only a fix can tell, so both stay.
     pub fn explanation_of(index: usize, all: &[FailureKind]) -> Option<usize> {
         let cause = all[index].cause.as_ref()?;

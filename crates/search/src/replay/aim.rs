@@ -4,7 +4,7 @@
 //! without all of these, shows the calls.
 
 use super::moves::{DISKS, forms};
-use crate::hunt::{Calls, Name};
+use crate::hunt::{Calls, MILLISECOND, Name, in_millis};
 use serde_json::json;
 use splitbrain_core::node::failpoints::{FailpointAction, ObservedCall, Side, Strike};
 use splitbrain_core::node::places::CallKind;
@@ -14,8 +14,6 @@ use splitbrain_scenario::ScenarioFile;
 
 /// The number of calls on each side of the stored one that count as its neighbours.
 const NEIGHBOURS: usize = 4;
-
-const MILLISECOND: Nanos = Nanos::from_millis(1);
 
 /// The last failpoint of a stored failure.
 pub struct Aim<'a> {
@@ -83,8 +81,7 @@ impl<'a> Aim<'a> {
         let neighbour = pick(&related[first..related.len().min(middle + NEIGHBOURS + 1)]).unwrap_or(anchor);
 
         let mut all = Vec::from_iter(stalls.into_iter().flatten().flatten().map(|stalled| {
-            let length =
-                in_millis(draws.within(Span::new(Nanos(timeout.0 / 10), Nanos(timeout.0 / 2)))).max(MILLISECOND);
+            let length = length_of_stall(timeout, draws);
             let mut file = self.at_call(calls, anchor, self.failpoint.clone(), length);
             file.faults.push(stall(calls, stalled, any_side(draws)).lasting(length));
             file
@@ -174,6 +171,26 @@ impl<'a> Aim<'a> {
     }
 }
 
+/// Returns a scenario that has no failpoint to move with a stall at any place, which may widen a race there. Its damage
+/// is most likely to last if it comes just before the last fault.
+pub fn with_stall(file: &ScenarioFile, calls: &Calls, timeout: Nanos, draws: &mut Stream) -> Option<ScenarioFile> {
+    let places = Vec::from_iter(calls.by_place(|call| calls.is_in_time(call)).into_values());
+    let indexes = places.get(draws.below(places.len().max(1) as u64) as usize)?;
+    let length = length_of_stall(timeout, draws);
+
+    let last_fault = file.faults.iter().filter_map(|fault| Some(fault.timing.at?.min)).max().unwrap_or_default();
+    let latest = indexes.iter().copied().rfind(|index| calls.all[*index].time + length < last_fault);
+    let call = latest.filter(|_| draws.below(2) == 0).unwrap_or_else(|| calls.choose(indexes, draws));
+
+    let mut file = file.clone();
+    file.faults.push(stall(calls, call, any_side(draws)).lasting(length));
+    Some(file)
+}
+
+fn length_of_stall(timeout: Nanos, draws: &mut Stream) -> Nanos {
+    in_millis(draws.within(Span::new(Nanos(timeout.0 / 10), Nanos(timeout.0 / 2)))).max(MILLISECOND)
+}
+
 fn stall(calls: &Calls, call: usize, side: Side) -> Fault {
     let (point, Name { file, line, function }) = (calls.point(call), Name::of(&calls.all[call].place));
     let mut stall = Failpoint::new(FailpointAction::Stall).side(side).call(point.call);
@@ -184,8 +201,4 @@ fn stall(calls: &Calls, call: usize, side: Side) -> Fault {
 
 fn any_side(draws: &mut Stream) -> Side {
     [Side::Before, Side::After][draws.below(2) as usize]
-}
-
-fn in_millis(time: Nanos) -> Nanos {
-    MILLISECOND * (time.0 / MILLISECOND.0)
 }

@@ -74,7 +74,7 @@ impl Rate {
         Rate { failed, seeds }
     }
 
-    fn passed(self) -> u32 {
+    pub(super) fn passed(self) -> u32 {
         self.seeds - self.failed
     }
 

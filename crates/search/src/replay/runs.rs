@@ -1,13 +1,13 @@
 //! The runs that one seed gets in the search for a stored failure.
 
-use super::aim::Aim;
+use super::aim::{Aim, with_stall};
 use super::moves::{Move, ending_at_last_fault};
 use super::{Found, Stored};
 use crate::hunt::Calls;
 use crate::shrink::Reason;
 use rayon::prelude::*;
 use serde_json::json;
-use splitbrain_core::node::{Purpose, Stream};
+use splitbrain_core::node::{self, Stream};
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
@@ -15,6 +15,13 @@ use splitbrain_scenario::{RunOptions, Runnable, ScenarioFile};
 
 /// The number of seeds for each thread between two looks at the results, if they are cheap.
 const CHEAP_SEEDS_AT_ONCE: u64 = 8;
+
+/// A search may have further runs than its control. That only lowers the chance of a miss.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    Control,
+    Search,
+}
 
 /// What one run has shown.
 pub struct Run {
@@ -48,12 +55,12 @@ impl Stored<'_> {
     }
 
     /// Runs the seeds after the stored one on all threads, and yields the runs of each in their order.
-    pub(super) fn other_seeds(&self, most: u64) -> impl Iterator<Item = Vec<Run>> {
+    pub(super) fn other_seeds(&self, most: u64, purpose: Purpose) -> impl Iterator<Item = Vec<Run>> {
         let each = if self.ready.kind().is_cheap_to_repeat { CHEAP_SEEDS_AT_ONCE } else { 1 };
         let size = each * rayon::current_num_threads() as u64;
         let batch = move |first: u64| {
             let steps = Vec::from_iter(first..most.min(first.saturating_add(size)));
-            steps.par_iter().map(|step| self.runs_of(self.seed.wrapping_add(step + 1))).collect::<Vec<_>>()
+            steps.par_iter().map(|step| self.runs_of(self.seed.wrapping_add(step + 1), purpose)).collect::<Vec<_>>()
         };
         // An interrupt may have cut the runs short.
         (0..most).step_by(size as usize).flat_map(batch).take_while(|_| !interrupt::is_set())
@@ -67,8 +74,15 @@ impl Stored<'_> {
         runs.iter().any(|run| run.shows(self.check) || tests(run))
     }
 
+    /// Returns whether a run fails the stored check with the same form of evidence.
+    pub(super) fn has_its_reason(&self, run: &Run) -> bool {
+        let Outcome::Failed(found) = &run.outcome else { return false };
+        let reason = |evidence| Reason::new(self.check, evidence);
+        run.shows(self.check) && self.evidence.is_none_or(|stored| reason(stored) == reason(&found.evidence))
+    }
+
     /// Ends at the first run that shows the failure.
-    fn runs_of(&self, seed: u64) -> Vec<Run> {
+    fn runs_of(&self, seed: u64, purpose: Purpose) -> Vec<Run> {
         let stored = &self.ready.scenario().file;
         // A start that all seeds share would repeat the luck of the stored run.
         let load = |mut file: ScenarioFile| {
@@ -77,13 +91,13 @@ impl Stored<'_> {
         };
         let run = |ready: &dyn Runnable, moved| self.judge(ready, seed, &ready.run(seed, false).summary, moved);
 
-        let (mut runs, mut variants) = (Vec::new(), Vec::new());
+        let draws = &mut Stream::new(seed, node::Purpose::Swarm, 0);
+        let (mut runs, mut variants, mut widened) = (Vec::new(), Vec::new(), None);
         if let Some(aim) = self.aim()
             && let Some(probe) = load(aim.probe())
         {
             let finished = probe.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
-            let (calls, draws) =
-                (Calls::of_run(&*probe, &finished.observations), &mut Stream::new(seed, Purpose::Swarm, 0));
+            let calls = Calls::of_run(&*probe, &finished.observations);
             let how = Move { index: aim.index, is_anywhere: false };
             variants
                 .extend(aim.variants(&calls, probe.base_timeout(), draws).into_iter().map(|file| (Some(how), file)));
@@ -98,7 +112,15 @@ impl Stored<'_> {
 
         if variants.is_empty() {
             let own_start = stored.config.contains_key("boot_seed").then(|| load(stored.clone())).flatten();
-            runs.push(run(own_start.as_deref().unwrap_or(self.ready), None));
+            let ready = own_start.as_deref().unwrap_or(self.ready);
+            let places = purpose == Purpose::Search && ready.kind().has_places;
+            let finished = ready.run_with(seed, RunOptions { places, ..RunOptions::default() });
+            runs.push(self.judge(ready, seed, &finished.summary, None));
+
+            if places {
+                widened =
+                    with_stall(stored, &Calls::of_run(ready, &finished.observations), ready.base_timeout(), draws);
+            }
             let cut_short = ending_at_last_fault(stored).filter(|_| self.ready.kind().shrinks_by_time);
             variants.extend(cut_short.map(|file| (None, file)));
         }
@@ -108,7 +130,22 @@ impl Stored<'_> {
             }
             runs.extend(load(file).map(|ready| run(&*ready, moved)));
         }
+        if !runs.iter().any(|run| run.shows(self.check)) {
+            runs.extend(widened.and_then(load).map(|ready| self.run_with_stall(&*ready, seed)));
+        }
         runs
+    }
+
+    /// The stall may break a limit in time that the stored faults do not, so only a violation counts.
+    fn run_with_stall(&self, ready: &dyn Runnable, seed: u64) -> Run {
+        let summary = ready.run(seed, false).summary;
+        let how = Move { index: ready.scenario().file.faults.len() - 1, is_anywhere: false };
+        match &summary.ending {
+            Ending::Violated(violation) if violation.invariant == self.check => {
+                self.judge(ready, seed, &summary, Some(how))
+            }
+            _ => Run { moved: None, outcome: Outcome::Beside },
+        }
     }
 
     pub(super) fn judge(&self, ready: &dyn Runnable, seed: u64, run: &Summary, moved: Option<Move>) -> Run {

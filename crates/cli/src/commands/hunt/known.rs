@@ -81,6 +81,9 @@ impl<'a> Known<'a> {
             }
             all.push(self.judged(filed));
         }
+        if let Some(folder) = self.folder.filter(|_| all.iter().any(|filed| filed.standing == Standing::New)) {
+            self.noted(failures::mark_shared_controls(folder));
+        }
         paths.into_iter().map(|path| all.iter().find(|it| Some(&it.path) == path.as_ref()).cloned()).collect()
     }
 

@@ -48,7 +48,7 @@ pub fn judge(
         (None, Some(doubt)) => (Answer::CannotTell, "cannot tell", vec![doubt, effort(&findings)]),
         // It leaves nothing to chance.
         (None, None) if is_schedule => (Answer::Fixed, "no longer fails", vec![effort(&findings)]),
-        (None, None) => weigh(stored.hypothesis(), &findings, &mut replayed),
+        (None, None) => weigh(stored, &findings, &mut replayed),
     };
 
     let place = recorded.map(|recorded| recorded.place);
@@ -58,13 +58,16 @@ pub fn judge(
 }
 
 /// Decides whether the seeds that have passed are enough.
-fn weigh(hypothesis: Hypothesis, findings: &Findings, replayed: &mut Replayed) -> (Answer, &'static str, Vec<String>) {
+fn weigh(stored: &Stored, findings: &Findings, replayed: &mut Replayed) -> (Answer, &'static str, Vec<String>) {
+    let hypothesis = stored.hypothesis();
     let (basis, bug) = match hypothesis {
         Hypothesis::Measured(rate) => {
             (format!("the broken program failed in {rate}"), format!("a bug that is {NARROWING} times as rare"))
         }
         Hypothesis::Assumed(one_in) => {
-            ("the file has no control".to_owned(), format!("a bug that shows in 1 of {one_in} seeds"))
+            let lack =
+                stored.control.map_or("the file has no control", |_| "its control may count another failure too");
+            (lack.to_owned(), format!("a bug that shows in 1 of {one_in} seeds"))
         }
     };
     let passed = format!("{}; {} could have shown it; {basis}", effort(findings), count(findings.tested, "other seed"));
