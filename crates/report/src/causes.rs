@@ -41,8 +41,14 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         return Vec::new();
     };
     let TraceEvent::Violated { evidence, .. } = &lines[end].what else { return Vec::new() };
+    story_until(recording, end, evidence)
+}
+
+/// Does the same for the lines before `end`. A check of the whole history has no line of its own.
+pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &str) -> Vec<usize> {
+    let lines = &recording.lines;
     let mut steps: SortedMap<&str, Vec<usize>> =
-        names_of_evidence(lines).iter().map(|name| (*name, Vec::new())).collect();
+        names_of_evidence(evidence).iter().map(|name| (*name, Vec::new())).collect();
     let (mut begin, mut turns) = (0, Vec::new());
     for (number, line) in lines[..end].iter().enumerate() {
         if trace::begins_step(&line.what) {
@@ -83,7 +89,7 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         break;
     }
     told.extend(strikes(&lines[..end]).into_iter().rev().take(STRIKES_MAX).flatten());
-    told.extend(destructions(recording).iter().filter_map(|it| it.step_in(lines)));
+    told.extend(destructions(recording, evidence).iter().filter_map(|it| it.step_in(lines)));
     let first = told.first().copied().unwrap_or(end);
     let room = STORY_MAX - told.len();
     told.extend(turns.into_iter().rev().take_while(|turn| *turn > first).take(room));
@@ -91,13 +97,9 @@ pub fn story(recording: &Recording) -> Vec<usize> {
 }
 
 /// Returns the terms, requests and values that the violation mentions.
-pub(crate) fn names_of_evidence(lines: &[Line]) -> SortedSet<&str> {
-    let evidence = lines.iter().rev().find_map(|line| match &line.what {
-        TraceEvent::Violated { evidence, .. } => Some(evidence.as_str()),
-        _ => None,
-    });
+pub(crate) fn names_of_evidence(evidence: &str) -> SortedSet<&str> {
     let is_name = |word: &&str| word.contains(|c: char| c.is_ascii_digit()) && word.parse::<NodeId>().is_err();
-    names_in(evidence.unwrap_or_default()).filter(is_name).collect()
+    names_in(evidence).filter(is_name).collect()
 }
 
 /// Returns the lines that begin the steps in which a fault has struck their own node, each with the line of that fault.

@@ -55,8 +55,8 @@ impl Extent<'_> {
     }
 }
 
-/// Returns the suspects in their order. There are none unless a violation names an operation that has stored bytes.
-pub fn destructions(recording: &Recording) -> Vec<Destruction<'_>> {
+/// Returns the suspects in their order. There are none unless the evidence names an operation that has stored bytes.
+pub fn destructions<'r>(recording: &'r Recording, evidence: &str) -> Vec<Destruction<'r>> {
     let mut by_node: SortedMap<NodeId, Vec<&(usize, FileChange)>> = SortedMap::new();
     for change @ (line, _) in &recording.file_changes {
         recording.lines[*line].node.into_iter().for_each(|node| by_node.entry(node).or_default().push(change));
@@ -65,8 +65,14 @@ pub fn destructions(recording: &Recording) -> Vec<Destruction<'_>> {
         return Vec::new();
     }
 
+    // Of several operations, the last is the read that shows the loss.
+    let operations = named_operations(&recording.lines, evidence);
+    if let [_, .., read] = &operations[..] {
+        by_node.values_mut().for_each(|changes| changes.retain(|(line, _)| *line < read.lines.start));
+    }
+
     let mut all = Vec::new();
-    for operation in named_operations(&recording.lines) {
+    for operation in operations {
         for changes in by_node.values() {
             let direct = of_own_bytes(&operation, changes);
             // A compaction destroys those bytes too, but keeps a copy.
@@ -80,8 +86,8 @@ pub fn destructions(recording: &Recording) -> Vec<Destruction<'_>> {
     all
 }
 
-fn named_operations(lines: &[Line]) -> Vec<Operation> {
-    let names = names_of_evidence(lines);
+fn named_operations(lines: &[Line], evidence: &str) -> Vec<Operation> {
+    let names = names_of_evidence(evidence);
     let mut by_name: SortedMap<&str, Vec<(usize, RequestId)>> = SortedMap::new();
     for (index, line) in lines.iter().enumerate() {
         let TraceEvent::Begun { request, op } = &line.what else { continue };

@@ -1,6 +1,6 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
-use crate::causes::{lines_of, story};
+use crate::causes::{lines_of, story, story_until};
 use crate::correction::Correction;
 use crate::repeats::{cycle, is_fault, kind_of, kinds, turning_points, without_repeats};
 use crate::trace;
@@ -62,7 +62,8 @@ impl Why {
         let needed = is_cheap.then(|| needed_steps(ready, (seed, finished), budget, interrupted, progress)).flatten();
         let steps = match &needed {
             Some(needed) => Some(in_whole_run(recording, needed)),
-            None => Some(story(recording)).filter(|story| !is_cheap && !story.is_empty()),
+            None if is_cheap => None,
+            None => Some(story(recording)).filter(|story| !story.is_empty()).or_else(|| story_of_history(finished)),
         };
 
         let explanation = match steps {
@@ -172,8 +173,8 @@ impl Explanation {
     }
 }
 
-/// Returns at most `most` of these lines: the beginnings of the steps with the first faults or with these numbers, and of
-/// the last steps.
+/// Returns at most `most` of these lines: the beginnings of the steps with these numbers, of those with the first
+/// faults, and of the last ones.
 pub fn abridged<'r>(lines: &[&'r Line], suspects: &[u64], most: usize) -> Vec<&'r Line> {
     if lines.len() <= most {
         return lines.to_vec();
@@ -203,6 +204,14 @@ pub fn abridged<'r>(lines: &[&'r Line], suspects: &[u64], most: usize) -> Vec<&'
         }
     }
     kept.into_iter().flat_map(|place| steps[place]).copied().collect()
+}
+
+/// Returns the story of a violation that only the whole history shows.
+fn story_of_history(Finished { summary, recording, .. }: &Finished) -> Option<Vec<usize>> {
+    let (Ending::Violated(violation), Some(recording)) = (&summary.ending, recording) else { return None };
+    let end = recording.lines.partition_point(|line| line.time <= violation.time);
+    let is_about_operations = violation.node.is_none() && !PAUSES.contains(&violation.invariant);
+    is_about_operations.then(|| story_until(recording, end, &violation.evidence))
 }
 
 /// Returns the step that sent the answer with which a history became wrong. Without the other steps, a later request

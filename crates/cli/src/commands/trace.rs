@@ -59,7 +59,10 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         return Err(nothing("--causes"));
     }
     let why = args.why.then(|| explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))).transpose()?;
-    let suspects = if places { destructions(recording) } else { Vec::new() };
+    let suspects = match &finished.summary.ending {
+        Ending::Violated(violation) if places => destructions(recording, &violation.evidence),
+        _ => Vec::new(),
+    };
     let shown = match &why {
         Some(Why { explanation, .. }) => {
             let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
