@@ -127,8 +127,8 @@ class Judgement:
 
 
 def rate_in(failure: Path) -> str:
-    rate = (json.loads(failure.read_text()).get("control") or {}).get("rate", "none")
-    return f"{rate:.2g}" if isinstance(rate, float) else str(rate)
+    control = json.loads(failure.read_text()).get("control")
+    return "{failed} of {seeds}".format(**control["rate"]) if control else "none"
 
 
 def judge(trial: Trial) -> Judgement | None:

@@ -122,6 +122,8 @@ pub struct Found {
     pub reason: Reason,
     /// What was observed.
     pub evidence: String,
+    /// Whether it is a stall or a broken limit, and no wrong result.
+    is_about_time: bool,
 }
 
 /// A stored failure, with today's programs.

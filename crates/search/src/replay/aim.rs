@@ -91,6 +91,28 @@ impl<'a> Aim<'a> {
         all
     }
 
+    /// Returns the scenario with a kill in place of a harsher fault. A wrong fix may handle only the recorded one.
+    pub fn with_kill(&self, calls: &Calls, draws: &mut Stream) -> Option<ScenarioFile> {
+        if self.failpoint.does != FailpointAction::Error && !self.failpoint.does.is_power_failure() {
+            return None;
+        }
+        let [named, without_function, ..] = forms(self.failpoint);
+        let anchors =
+            [named, without_function].iter().map(|form| self.matches(form, calls)).find(|it| !it.is_empty())?;
+
+        let mut kill = self.failpoint.clone();
+        (kill.does, kill.side, kill.choice) = (FailpointAction::Kill, any_side(draws), None);
+        let mut file = self.at_call(calls, calls.choose(&anchors, draws), kill, Nanos::ZERO);
+
+        // An error has no length, and may repeat.
+        let fault = &mut file.faults[self.index];
+        fault.timing.every = None;
+        if fault.timing.length.is_none() {
+            *fault = fault.clone().lasting(MILLISECOND);
+        }
+        Some(file)
+    }
+
     /// Returns the failpoint on any side of its call, and with any loss.
     fn varied(&self, draws: &mut Stream) -> Failpoint {
         let mut varied = self.failpoint.clone();

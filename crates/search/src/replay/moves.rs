@@ -1,9 +1,9 @@
 //! Changes of a stored scenario that need no knowledge of its runs.
 
-use splitbrain_core::node::Nanos;
 use splitbrain_core::node::failpoints::{CALLED_BY, FailpointAction, Side};
+use splitbrain_core::node::{Nanos, Span};
 use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind};
-use splitbrain_scenario::ScenarioFile;
+use splitbrain_scenario::{ScenarioFile, SyncTime};
 
 /// The number of later calls to which a failpoint moves, in each of its forms.
 const CALLS: u32 = 6;
@@ -11,6 +11,9 @@ const CALLS: u32 = 6;
 /// The values of `choice` that leave nothing, only data, only names, and all changes but one; the last two for both
 /// file systems.
 pub const DISKS: [u32; 6] = [0, 1, 2, 3, 10, 11];
+
+/// The factor by which the load grows.
+const CROWDING: u64 = 4;
 
 /// A failpoint at another call.
 #[derive(Clone, Copy)]
@@ -34,6 +37,23 @@ pub fn ending_at_last_fault(file: &ScenarioFile) -> Option<ScenarioFile> {
     let mut file = file.clone();
     (file.run.length, file.run.after_faults) = (last + Nanos::from_millis(1), Some(Nanos::ZERO));
     file.workload.script.is_none().then_some(file)
+}
+
+/// Returns the scenario with shorter pauses of its clients for two seeds in three, and with slower syncs for one of
+/// them. Requests then overlap more often, also in what a wrong fix has left of a race.
+pub fn crowded(file: &ScenarioFile, seed: u64, timeout: Nanos) -> Option<ScenarioFile> {
+    if seed.is_multiple_of(3) || file.workload.script.is_some() {
+        return None;
+    }
+    let scaled = |Span { min, max }: Span, scale: &dyn Fn(Nanos) -> Nanos| Span::new(scale(min), scale(max));
+
+    let mut file = file.clone();
+    file.workload.think = scaled(file.workload.think, &|time| Nanos(time.0 / CROWDING));
+    if seed % 3 == 2 {
+        let slower = |time: Nanos| (time * CROWDING).min(Nanos(timeout.0 / 10)).max(time);
+        file.disk.sync = SyncTime::Within(scaled(file.disk.sync.span(), &slower));
+    }
+    Some(file)
 }
 
 /// Returns the scenario with one failpoint at another call. The nearest are first.

@@ -1,7 +1,7 @@
 //! The runs that one seed gets in the search for a stored failure.
 
 use super::aim::{Aim, with_stall};
-use super::moves::{Move, ending_at_last_fault};
+use super::moves::{Move, crowded, ending_at_last_fault};
 use super::{Found, Stored};
 use crate::hunt::Calls;
 use crate::shrink::Reason;
@@ -47,6 +47,14 @@ impl Run {
     pub fn shows(&self, check: &str) -> bool {
         matches!(&self.outcome, Outcome::Failed(found) if found.reason.check == check)
     }
+
+    /// For a run that the control lacks. The search itself may have made the servers too slow.
+    fn only_wrong_result(self) -> Run {
+        match &self.outcome {
+            Outcome::Failed(Found { is_about_time: false, .. }) => self,
+            _ => Run { outcome: Outcome::Beside, ..self },
+        }
+    }
 }
 
 impl Stored<'_> {
@@ -60,7 +68,10 @@ impl Stored<'_> {
         let size = each * rayon::current_num_threads() as u64;
         let batch = move |first: u64| {
             let steps = Vec::from_iter(first..most.min(first.saturating_add(size)));
-            steps.par_iter().map(|step| self.runs_of(self.seed.wrapping_add(step + 1), purpose)).collect::<Vec<_>>()
+            steps
+                .par_iter()
+                .map(|step| self.runs_under_load(self.seed.wrapping_add(step + 1), purpose))
+                .collect::<Vec<_>>()
         };
         // An interrupt may have cut the runs short.
         (0..most).step_by(size as usize).flat_map(batch).take_while(|_| !interrupt::is_set())
@@ -81,6 +92,25 @@ impl Stored<'_> {
         run.shows(self.check) && self.evidence.is_none_or(|stored| reason(stored) == reason(&found.evidence))
     }
 
+    /// A search repeats most seeds of servers with more load.
+    fn runs_under_load(&self, seed: u64, purpose: Purpose) -> Vec<Run> {
+        let plain = self.runs_of(seed, purpose);
+        let goes_on = purpose == Purpose::Search
+            && self.ready.kind().has_places
+            && !plain.iter().any(|run| run.shows(self.check));
+        let file = goes_on.then(|| crowded(&self.ready.scenario().file, seed, self.ready.base_timeout())).flatten();
+        let Some(ready) = file.and_then(|file| (self.load)(&file)) else { return plain };
+
+        let runs = Stored { ready: &*ready, ..*self }.runs_of(seed, Purpose::Control);
+        let mut runs = Vec::from_iter(runs.into_iter().map(Run::only_wrong_result));
+        for run in &mut runs {
+            if let Outcome::Failed(found) = &mut run.outcome {
+                found.variant.get_or_insert_with(|| Box::new(ready.scenario().file.clone()));
+            }
+        }
+        plain.into_iter().chain(runs).collect()
+    }
+
     /// Ends at the first run that shows the failure.
     fn runs_of(&self, seed: u64, purpose: Purpose) -> Vec<Run> {
         let stored = &self.ready.scenario().file;
@@ -92,7 +122,7 @@ impl Stored<'_> {
         let run = |ready: &dyn Runnable, moved| self.judge(ready, seed, &ready.run(seed, false).summary, moved);
 
         let draws = &mut Stream::new(seed, node::Purpose::Swarm, 0);
-        let (mut runs, mut variants, mut widened) = (Vec::new(), Vec::new(), None);
+        let (mut runs, mut variants, mut further) = (Vec::new(), Vec::new(), None);
         if let Some(aim) = self.aim()
             && let Some(probe) = load(aim.probe())
         {
@@ -101,6 +131,9 @@ impl Stored<'_> {
             let how = Move { index: aim.index, is_anywhere: false };
             variants
                 .extend(aim.variants(&calls, probe.base_timeout(), draws).into_iter().map(|file| (Some(how), file)));
+            if purpose == Purpose::Search {
+                further = aim.with_kill(&calls, draws);
+            }
 
             // It lacks the faults that the failure needs, so only a failure of its own would say something.
             let Run { outcome, .. } = self.judge(&*probe, seed, &finished.summary, None);
@@ -118,7 +151,7 @@ impl Stored<'_> {
             runs.push(self.judge(ready, seed, &finished.summary, None));
 
             if places {
-                widened =
+                further =
                     with_stall(stored, &Calls::of_run(ready, &finished.observations), ready.base_timeout(), draws);
             }
             let cut_short = ending_at_last_fault(stored).filter(|_| self.ready.kind().shrinks_by_time);
@@ -131,21 +164,10 @@ impl Stored<'_> {
             runs.extend(load(file).map(|ready| run(&*ready, moved)));
         }
         if !runs.iter().any(|run| run.shows(self.check)) {
-            runs.extend(widened.and_then(load).map(|ready| self.run_with_stall(&*ready, seed)));
+            let how = Move { index: self.aim().map_or(stored.faults.len(), |aim| aim.index), is_anywhere: false };
+            runs.extend(further.and_then(load).map(|ready| run(&*ready, Some(how)).only_wrong_result()));
         }
         runs
-    }
-
-    /// The stall may break a limit in time that the stored faults do not, so only a violation counts.
-    fn run_with_stall(&self, ready: &dyn Runnable, seed: u64) -> Run {
-        let summary = ready.run(seed, false).summary;
-        let how = Move { index: ready.scenario().file.faults.len() - 1, is_anywhere: false };
-        match &summary.ending {
-            Ending::Violated(violation) if violation.invariant == self.check => {
-                self.judge(ready, seed, &summary, Some(how))
-            }
-            _ => Run { moved: None, outcome: Outcome::Beside },
-        }
     }
 
     pub(super) fn judge(&self, ready: &dyn Runnable, seed: u64, run: &Summary, moved: Option<Move>) -> Run {
@@ -153,7 +175,10 @@ impl Stored<'_> {
         let outcome = if let Some((reason, evidence)) = Reason::of(run, &file.expect) {
             let failpoint = moved.and_then(|how| serde_json::to_string(&file.faults[how.index]).ok());
             let variant = (!std::ptr::addr_eq(ready, self.ready)).then(|| Box::new(file.clone()));
-            Outcome::Failed(Found { seed, failpoint, variant, reason, evidence })
+            let mut checks =
+                run.checked.iter().map(|(name, _)| *name).chain(run.sometimes.properties().map(|(name, _)| name));
+            let is_about_time = !checks.any(|name| name == reason.check);
+            Outcome::Failed(Found { seed, failpoint, variant, reason, evidence, is_about_time })
         } else if let Ending::Undecided(why) = &run.ending {
             Outcome::Undecided(format!("seed {seed} is undecided: {why}"))
         } else if has_judged(run, self.check) {

@@ -9,6 +9,10 @@ use splitbrain_report::table::count;
 use splitbrain_scenario::{Finished, Scenario};
 use splitbrain_search::replay::{Findings, Found, Hypothesis, NARROWING, Stored};
 
+/// The keys that a search can change.
+const VARIED: [&str; 7] =
+    ["faults", "run.for", "run.after_faults", "config.boot_seed", "config.reads_from", "workload.think", "disk.sync"];
+
 /// What a failure file knows about its run.
 pub struct Recorded<'a> {
     pub evidence: &'a str,
@@ -102,7 +106,7 @@ fn in_run(found: &Found, stored: &Stored) -> String {
 fn repeat(scenario: &Scenario, found: &Found) -> Option<String> {
     let (stored, variant) = (scenario.file.to_json().ok()?, found.variant.as_ref()?.to_json().ok()?);
     let mut changes = Vec::new();
-    for path in ["faults", "run.for", "run.after_faults", "config.boot_seed", "config.reads_from"] {
+    for path in VARIED {
         let [old, new] = [&stored, &variant].map(|file| path.split('.').fold(file, |value: &Value, key| &value[key]));
         changes.extend((old != new).then(|| format!(" --set {}", quoted(&format!("{path}={}", json!(new))))));
     }
