@@ -16,7 +16,7 @@ pub fn ledger(name: &str, mistakes: &str, mut changes: Value) -> Project {
     compiled(project, "ledger", include_str!("servers/ledger.c"))
 }
 
-fn quorum(name: &str, mistake: &str) -> Project {
+pub fn quorum(name: &str, mistake: &str) -> Project {
     let config = json!({
         "command": format!("./quorum {mistake}"), "driver": "./quorum driver", "ready": { "log": "ready" },
     });
@@ -26,7 +26,7 @@ fn quorum(name: &str, mistake: &str) -> Project {
     compiled(project, "quorum", include_str!("servers/quorum.c"))
 }
 
-fn compiled(project: Project, name: &str, source: &str) -> Project {
+pub fn compiled(project: Project, name: &str, source: &str) -> Project {
     std::fs::write(project.0.join("main.c"), source).unwrap();
     let flags = ["-O1", "-Wall", "-Wextra", "-Werror", "-o", name, "main.c"];
     assert!(Command::new("cc").args(flags).current_dir(&project.0).status().unwrap().success());

@@ -1,5 +1,5 @@
-// A store that appends to a log, for the driver of register.c. The arguments name its mistakes. None of them keeps it
-// from starting.
+// A store that appends to a log, for the driver of register.c. The arguments name its mistakes. Only `trusts-header`
+// can keep it from starting.
 
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -14,6 +14,8 @@
 
 static char **mistakes;
 static int ledger;
+// The number of appends since a checkpoint has failed.
+static long unchecked;
 static struct { long key, value; } message;
 // A record has a page of its own, so that a later sync does not write it again.
 static long records[1024][512];
@@ -35,7 +37,7 @@ STEP look_up(void) {
 STEP append(void) {
     long record[512] = {message.key, message.value};
     MUST(pwrite(ledger, record, 4096, (lseek(ledger, 0, SEEK_END) + 4095) / 4096 * 4096));
-    int result = has("never-syncs") ? 0 : fsync(ledger);
+    int result = has("never-syncs") || (unchecked && ++unchecked > 8) ? 0 : fsync(ledger);
     if (!has("ignores-failed-sync")) MUST(result);
 }
 
@@ -58,8 +60,26 @@ STEP mark(long number) {
     unlink(name);
 }
 
+// The log is synced only while the last checkpoint is recent.
+STEP checkpoint(void) {
+    int file = open("checkpoint", O_WRONLY | O_CREAT, 0644);
+    unchecked = file < 0 || fsync(file) < 0;
+    close(file);
+}
+
+STEP check_header(void) {
+    char header[8];
+    int file = open("header", O_RDONLY);
+    if (file >= 0 && read(file, header, 8) == 0) errx(1, "the header is damaged");
+    if (file < 0) {
+        MUST(file = creat("header", 0644));
+        MUST(write(file, "a ledger", 8) | fsync(file));
+    }
+}
+
 int main(int count, char **words) {
     mistakes = words + (count > 0);
+    if (has("trusts-header")) check_header();
     MUST(ledger = open("currentLog", O_RDWR | O_CREAT | (has("forgets-at-start") ? O_TRUNC : 0), 0644));
     if (has("forgets-at-third-start") && symlink(".", "first") && symlink(".", "second")) MUST(ftruncate(ledger, 0));
     MUST(fsync(ledger));
@@ -74,6 +94,7 @@ int main(int count, char **words) {
         if (read(client, &message, 16) == 16 && message.value) append();
         if (requests % 5 == 0 && has("rewrites-in-place")) rewrite();
         if (requests == 2 && lseek(ledger, 0, SEEK_END) == 2 * 4096 && has("rewrites-once")) rewrite();
+        if (requests % 40 == 10 && has("gives-up-syncing")) checkpoint();
         if (has("marks-requests")) mark(requests);
         look_up();
         send(client, &message, 16, MSG_NOSIGNAL);

@@ -1,0 +1,103 @@
+//! The hunt for servers tries the likely bugs first, and its evidence names the guilty call.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use super::commands_of_servers::template;
+use super::hunts_of_servers::{compiled, ledger, quorum};
+use super::servers::Project;
+use serde_json::json;
+
+fn compactor(name: &str, mistake: &str) -> Project {
+    let project = compiled(quorum(name, ""), "compactor", include_str!("servers/compactor.c"));
+    let path = project.0.join("s.json");
+    let scenario = std::fs::read_to_string(&path).unwrap();
+    std::fs::write(path, scenario.replace(r#""./quorum ""#, &format!(r#""./compactor {mistake}""#))).unwrap();
+    project
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_thread_stalls_goes_on_and_is_restarted_and_why_names_its_call() {
+    let project = compactor("races", "races");
+    for first in [0, 1000, 2000] {
+        let hunt = format!("hunt s.json --no-shrink --set disk.sync=1ms --seeds {first}..{}", first + 80);
+        let report = project.expect(&hunt, 1, "stall before");
+        let repeat = report.lines().find_map(|line| line.split_once("  repeat   splitbrain run ")).unwrap().1;
+
+        let why = project.expect(&format!("trace --why {}", repeat.replace('\'', "")), 1, "the new size 0 of journal");
+        let names_call = |line: &str| line.contains("destroys bytes") && line.contains("resize journal in compact");
+        assert!(why.lines().any(names_call), "{why}");
+    }
+    compactor("locks", "").expect("hunt s.json --set disk.sync=1ms --seeds 0..80", 0, "verdict    pass");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_power_can_fail_long_after_an_error_in_a_rare_call() {
+    let project = ledger("late", "gives-up-syncing", json!({}));
+    for first in [0, 1000, 2000] {
+        let report = project.expect(&format!("hunt s.json --no-shrink --seeds {first}..{}", first + 120), 1, "error");
+        assert!(report.contains("checkpoint in checkpoint") && report.contains(r#"{"crash":"#), "{report}");
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_loss_of_data_comes_before_a_failure_of_the_first_start() {
+    let both = ledger("both starts", "trusts-header rewrites-in-place", json!({}));
+    for first in [0, 1000, 2000] {
+        both.expect(&format!("hunt s.json --no-shrink --seeds {first}..{}", first + 200), 1, "currentLog in rewrite");
+    }
+    ledger("first start", "trusts-header", json!({})).expect("hunt s.json --no-shrink", 1, "the header is damaged");
+}
+
+#[test]
+#[ignore = "needs Python and namespaces"]
+fn a_race_between_messages_comes_early() {
+    let command = "python3 ./saga.py ${name}";
+    let services = json!({ "nodes": ["n1", "n2", "n3"], "command": command, "ready": { "log": "ready" } });
+    let scenario = json!({
+        "protocol": "servers", "nodes": 4, "duration": "10s", "workload": { "clients": 1, "think": "3s" },
+        "config": {
+            "timeout": "100ms", "recovery": "10s",
+            "roles": { "services": services, "test": { "nodes": ["n4"], "tests": "./t" } },
+        },
+    });
+    let project = Project::of("saga", scenario, json!({})).with("t/eventually_nothing_held", "");
+    std::fs::write(project.0.join("saga.py"), include_str!("servers/saga/service.py")).unwrap();
+    std::fs::write(project.0.join("t/eventually_nothing_held"), include_str!("servers/saga/check.py")).unwrap();
+
+    project.expect("hunt s.json --no-shrink --seeds 0..60", 1, "violated a cancelled order holds nothing");
+}
+
+#[test]
+#[ignore = "needs namespaces"]
+fn the_users_checks_judge_every_seed() {
+    // The runs of a hunt are far shorter than the pause between two commands.
+    let changes = json!({ "config": { "timeout": "100ms" }, "workload": { "clients": 1, "think": "3s" } });
+    for (prefixes, judge) in [
+        (&["eventually"][..], "eventually"),
+        (&["anytime"], "anytime"),
+        (&["anytime", "eventually"], "eventually"),
+        (&["serial_driver"], "serial_driver"),
+        (&["serial_driver", "anytime"], "anytime"),
+    ] {
+        let add = |project: Project, prefix: &&str| project.with(&format!("t/{prefix}_a"), "true");
+        let project = prefixes.iter().fold(template(&prefixes.join(" "), changes.clone()), add);
+        let report = project.expect("hunt s.json --seeds 0..20", 0, "verdict    pass");
+        let line = report.lines().find(|line| line.contains(&format!("{judge}_a exits with 0"))).unwrap();
+        assert!(line.contains("passed in 20 seeds"), "{prefixes:?}: {report}");
+    }
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_fix_of_a_frequent_bug_does_not_pass_for_that_of_another_one() {
+    let project = ledger("two bugs", "never-syncs rewrites-in-place", json!({}));
+    project.expect("hunt s.json --all --no-shrink --seeds 0..80 --failures found", 1, "new        found/");
+
+    let files = std::fs::read_dir(project.0.join("found")).unwrap().map(|entry| entry.unwrap().path());
+    let files = Vec::from_iter(files.map(|path| std::fs::read_to_string(path).unwrap()));
+    let is_shared = |text: &String| text.contains(r#""shared": true"#);
+    let (with_site, anywhere): (Vec<_>, Vec<_>) = files.into_iter().partition(|text| text.contains(r#""site""#));
+    assert!(with_site.iter().any(is_shared) && !anywhere.iter().any(is_shared) && !anywhere.is_empty());
+}
