@@ -73,6 +73,7 @@ impl Server {
 
     pub(super) fn take_command(&mut self, id: RequestId, call: Call, cx: &mut Context<Self>) {
         mark(id, LongRequest::Open, cx);
+        self.shared.borrow_mut().composer.is_listed |= call == Call::List;
         let shared = self.shared.borrow();
         let composer = &shared.composer;
         let workload = || composer.drawn.iter().filter(|command| command.prefix.is_of_workload());

@@ -22,6 +22,8 @@ pub struct Composer {
     pub all: Vec<TestCommand>,
     pub drawn: Vec<TestCommand>,
     prefers_finally: bool,
+    /// Whether a client has asked for those.
+    pub is_listed: bool,
 
     /// The commands that run or wait, in the order of their requests.
     queue: SortedMap<u64, Prefix>,
@@ -95,7 +97,9 @@ impl Composer {
 
     /// Ends the workload, and chooses the last command.
     pub fn wind_down(&mut self) {
-        if std::mem::replace(&mut self.is_over, true) {
+        // A run that ends before its workload begins has only tried to start the servers.
+        let has_begun = self.is_listed || self.started.iter().any(|prefix| prefix.is_of_workload());
+        if std::mem::replace(&mut self.is_over, true) || !has_begun {
             return;
         }
 
@@ -105,10 +109,10 @@ impl Composer {
             (self.with(Prefix::Eventually), self.with(Prefix::Finally).filter(|_| !self.has_killed));
         let last = if self.prefers_finally { finally.or(eventually) } else { eventually.or(finally) };
 
-        self.last = last.filter(|_| has_worked).or_else(|| {
-            let repeated = [Prefix::Anytime, Prefix::Serial, Prefix::Parallel].into_iter().find_map(|it| self.with(it));
-            repeated.map(|command| TestCommand { prefix: Prefix::Finally, ..command })
-        });
+        // With an `eventually_`, the other commands need not ever end.
+        let repeated = [Prefix::Anytime, Prefix::Serial, Prefix::Parallel].into_iter().find_map(|it| self.with(it));
+        let stand_in = repeated.filter(|_| self.with(Prefix::Eventually).is_none());
+        self.last = last.filter(|_| has_worked).or(stand_in.map(|it| TestCommand { prefix: Prefix::Finally, ..it }));
     }
 }
 
