@@ -75,7 +75,7 @@ fn clients_can_read_first_while_the_faults_last() {
 }
 
 #[test]
-#[ignore = "needs a C compiler and namespaces"]
+#[ignore = "slow, and needs a C compiler and namespaces"]
 fn a_loss_on_one_replica_shows_in_the_majority_that_depends_on_it() {
     for call in ["write", "read"] {
         let project = quorum(call, &format!("ignores-failed-{call}"));

@@ -5,6 +5,7 @@ use super::commands_of_servers::template;
 use super::hunts_of_servers::{compiled, ledger, quorum};
 use super::servers::Project;
 use serde_json::json;
+use std::path::PathBuf;
 
 fn compactor(name: &str, mistake: &str) -> Project {
     let project = compiled(quorum(name, ""), "compactor", include_str!("servers/compactor.c"));
@@ -91,13 +92,20 @@ fn the_users_checks_judge_every_seed() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn the_fix_of_a_frequent_bug_does_not_pass_for_that_of_another_one() {
+fn a_control_is_shared_if_its_faults_can_show_another_bug() {
     let project = ledger("two bugs", "never-syncs rewrites-in-place", json!({}));
     project.expect("hunt s.json --all --no-shrink --seeds 0..80 --failures found", 1, "new        found/");
 
-    let files = std::fs::read_dir(project.0.join("found")).unwrap().map(|entry| entry.unwrap().path());
-    let files = Vec::from_iter(files.map(|path| std::fs::read_to_string(path).unwrap()));
-    let is_shared = |text: &String| text.contains(r#""shared": true"#);
-    let (with_site, anywhere): (Vec<_>, Vec<_>) = files.into_iter().partition(|text| text.contains(r#""site""#));
-    assert!(with_site.iter().any(is_shared) && !anywhere.iter().any(is_shared) && !anywhere.is_empty());
+    let paths = Vec::from_iter(std::fs::read_dir(project.0.join("found")).unwrap().map(|it| it.unwrap().path()));
+    let has = |path: &PathBuf, part: &str| std::fs::read_to_string(path).unwrap().contains(part);
+    let shared = || Vec::from_iter(paths.iter().filter(|path| has(path, r#""shared": true"#)));
+    assert!(shared().is_empty(), "the runs with a kill have no power failure");
+
+    // Now the other bug needs no more than a kill anywhere.
+    for path in &paths {
+        let text = std::fs::read_to_string(path).unwrap();
+        std::fs::write(path, text.replace(r#""fault": "power-failure""#, r#""fault": "kill""#)).unwrap();
+    }
+    project.expect("replay found --accept known --search 1", 0, "still fails");
+    assert!(!shared().is_empty() && shared().iter().all(|path| has(path, r#""site""#)));
 }
