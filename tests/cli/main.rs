@@ -105,6 +105,10 @@ const TWO_LEADERS: &str = "scenarios/raft/bugs/vote-not-persisted-two-leaders.js
 fn program() -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
     command.current_dir(env!("CARGO_MANIFEST_DIR"));
+    // Cargo sets this. The loader of a server would search it, and each run would depend on the path of the checkout.
+    if cfg!(target_os = "linux") {
+        command.env_remove("LD_LIBRARY_PATH");
+    }
     command
 }
 
