@@ -253,6 +253,7 @@ fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
 
     let both = causes("both", "never-syncs rewrites-in-place");
     assert!(both.contains(&anywhere) && both.iter().any(|cause| cause.contains("rewrite")), "{both:?}");
+    assert!(!both.contains(&json!({ "fault": "kill" }).to_string()), "only `rewrite` loses data in a kill");
 }
 
 #[test]

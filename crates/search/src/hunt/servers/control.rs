@@ -28,11 +28,18 @@ pub fn cause_of(
     (calls, observed): (&Calls, &Observed),
     passes: impl Fn(&Job) -> bool,
 ) -> Cause {
+    let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0).map(|(it, _)| it);
+
+    // The mildest faults come first. Otherwise a bug that any power failure shows would hide the place of this one.
+    let cuts_power = effective.clone().any(|fault| Severity::of(fault) == Severity::PowerFailure);
+    let milder = with_kills(job, faults).filter(|control| cuts_power && !passes(control));
+    let job = milder.as_ref().unwrap_or(job);
+
     let own = job.prefix().and_then(|prefix| observed.strikes.last().filter(|strike| strike.call.time >= prefix));
     let is_error = own.is_some_and(|strike| strike.action == FailpointAction::Error);
     let needs_place = own.is_some_and(|strike| {
         // The faults before and after the failpoint may be enough.
-        if without_own_failpoint(job).is_some_and(|control| !passes(&control)) {
+        if [without_own_failpoint(job), until_own_failpoint(job)].iter().flatten().any(|control| !passes(control)) {
             return false;
         }
         let packets = earlier_packets(calls, observed, &strike.call);
@@ -52,14 +59,12 @@ pub fn cause_of(
             && packets.first().is_some_and(|packet| !cuts_power || passes_at(job, packet, false))
     });
 
-    let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
     let counts = |fault: &Severity| needs_place || !is_error || *fault != Severity::DiskError;
-    let mut fault =
-        effective.clone().map(|(fault, _)| Severity::of(fault)).filter(counts).max().unwrap_or(Severity::Delay);
-    if fault == Severity::PowerFailure && with_kills(job, faults).is_some_and(|control| !passes(&control)) {
-        fault = Severity::Kill;
-    }
-    let restarts_all = *nodes > 1 && effective.clone().any(|(fault, _)| restarts_all(fault, *nodes));
+    let fault = match effective.clone().map(Severity::of).filter(counts).max() {
+        Some(Severity::PowerFailure) if milder.is_some() => Severity::Kill,
+        harshest => harshest.unwrap_or(Severity::Delay),
+    };
+    let restarts_all = *nodes > 1 && effective.clone().any(|fault| restarts_all(fault, *nodes));
     Cause { fault, site: own.filter(|_| needs_place).map(|strike| site_of(&strike.call.place)), restarts_all }
 }
 
@@ -111,6 +116,14 @@ fn without_own_failpoint(branch: &Job) -> Option<Job> {
     let mutation = control.mutation.as_mut()?;
     mutation.faults.remove(mutation.inherited);
     Some(control)
+}
+
+/// Or it reveals that because its failpoint holds up the writes that would cover the loss.
+fn until_own_failpoint(branch: &Job) -> Option<Job> {
+    let Mutation { faults, inherited, prefix, .. } = branch.mutation.as_ref().filter(|it| it.inherited > 0)?;
+    let (faults, length) = (faults[..*inherited].to_vec(), in_millis((*prefix)?) + MILLISECOND);
+    let mutation = Mutation { faults, length, reads_first: true, ..Mutation::default() };
+    Some(Job { mutation: Some(mutation), ..branch.clone() })
 }
 
 /// If the power fails after an error, it does so at the call instead.
