@@ -73,6 +73,19 @@ fn final_reads_wait_for_a_late_replica_but_not_forever() {
     service("finals", "set", "refuse", json!({})).expect("run s.json", 3, "finally at n2` never succeeds");
 }
 
+#[test]
+#[ignore = "needs Python and namespaces"]
+fn only_a_standby_may_leave_the_final_reads_of_a_store_unanswered() {
+    let store = |flaw, changes| service("standby", "key-value", flaw, changes);
+    let (stall, run) = ("finally at n2` never succeeds", "run s.json --set config.recovery=10s");
+    store("hang", json!({})).expect(run, 3, stall);
+    store("refuse", json!({ "nodes": 3 })).expect(run, 3, stall);
+
+    store("refuse", json!({})).expect(run, 0, "servers that answered final reads: 1");
+    let with_learner = json!({ "nodes": 3, "config": { "roles": { "learner": { "nodes": ["n2"] } } } });
+    store("refuse", with_learner).expect(run, 0, "servers that answered final reads: 2");
+}
+
 /// A driver that always answers 0, and prints a line before its ninth answer.
 fn printing(name: &str, line: &str) -> Project {
     let script =

@@ -57,10 +57,14 @@ class Session(socketserver.StreamRequestHandler):
             op = json.loads(line)
             with mutex:
                 value = sabotaged(op, getattr(self, op["f"])(op))
+            if value == "hang":
+                continue
             answer = {"type": "fail"} if value == "fail" else {"type": "ok", "value": value}
             self.wfile.write(json.dumps(answer).encode() + b"\n")
 
     def get(self, op):
+        if op["node"] == "n2" and FLAW in ("refuse", "hang"):
+            return "fail" if FLAW == "refuse" else "hang"
         return lists[op["key"]][:]
 
     def put(self, op):

@@ -15,7 +15,7 @@ use splitbrain_host::history::converted;
 
 /// A system whose results keep changing gets this many times `config.recovery`.
 const PATIENCE: u64 = 10;
-/// Drivers of `key-value` may fail all reads on a standby, so a server gets only this many chances to answer.
+/// A server that may be a standby gets only this many chances to answer.
 const CHANCES: usize = 3;
 
 struct Reading<'a> {
@@ -122,8 +122,20 @@ impl Reading<'_> {
     fn awaits(&self, read: &Op) -> bool {
         let is_alike = |op: &Op| op.call == read.call || read.call.watcher().is_some();
         let has_any = self.latest().any(|(op, reply)| is_alike(op) && *reply != Reply::Excused);
-        let is_given_up = self.settings.workload == Workload::KeyValue && self.rounds.starts.len() >= CHANCES;
-        !has_any || !is_given_up && self.latest().all(|(op, _)| op != read)
+        let is_given_up = || self.rounds.starts.len() >= CHANCES && self.may_be_at_standby(read);
+        !has_any || self.latest().all(|(op, _)| op != read) && !is_given_up()
+    }
+
+    /// Drivers of `key-value` may refuse all reads on a standby. A read that times out is no refusal.
+    fn may_be_at_standby(&self, read: &Op) -> bool {
+        let latest = &self.history[self.rounds.starts[self.rounds.starts.len() - 1].event..];
+        let is_refused = latest.iter().any(|event| event.op == *read && event.stage == Stage::Fail);
+
+        // If several servers of its role answer, they have no primary that alone may do so.
+        let role = |op: &Op| op.finally_at.and_then(|server| self.settings.role_of(server));
+        let answers = self.latest().filter(|(op, reply)| op.call == read.call && **reply != Reply::Excused);
+        let of_peers = answers.filter(|(op, _)| role(op) == role(read));
+        self.settings.workload == Workload::KeyValue && is_refused && of_peers.count() <= 1
     }
 
     /// Returns the start of the latest round in which a read has returned something new.

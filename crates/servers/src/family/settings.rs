@@ -22,6 +22,9 @@ pub struct Settings {
     pub clients: Vec<NodeId>,
     /// The nodes with a driver, or `None` if all have one.
     pub entry_nodes: Option<Vec<NodeId>>,
+    /// The nodes of each role.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub roles: Vec<Vec<NodeId>>,
 }
 
 impl Settings {
@@ -41,7 +44,12 @@ impl Settings {
             facts: config.fact_names().into_iter().map(str::to_owned).collect(),
             clients: NodeId::all(named).filter(|node| config.is_client(*node)).collect(),
             entry_nodes: (config.driver.is_none() || config.has_clients()).then(|| config.entry_nodes(named)),
+            roles: config.roles.values().map(|role| role.nodes.clone()).collect(),
         }
+    }
+
+    pub fn role_of(&self, node: NodeId) -> Option<usize> {
+        self.roles.iter().position(|nodes| nodes.contains(&node))
     }
 
     pub fn read(json: &serde_json::Value) -> Settings {
