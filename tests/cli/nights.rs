@@ -137,3 +137,15 @@ fn a_merge_takes_what_shards_have_done_in_their_time_and_counts_it_once() {
     assert_eq!((&merges[0]["out_of_time"], &merges[0]["in_all"]["hunts"]), (&json!(true), &json!(1)));
     assert_eq!(merges[0], merges[1]);
 }
+
+#[test]
+fn a_known_broken_limit_does_not_end_the_hunt() {
+    let here = folder("known limit");
+    let crash = json!({ "crash": { "at": "1s", "target": "leader", "for": "2s" } });
+    let scenario = json!({ "protocol": "raft", "nodes": 3, "faults": [crash], "expect": { "leader-within": "200ms" } });
+    std::fs::write(here.join("s.json"), scenario.to_string()).unwrap();
+
+    let hunt = "hunt s.json --no-shrink --failures known --allow-known --seeds";
+    expect_in(&here, &format!("{hunt} 0..20"), 1, "new        known/");
+    expect_in(&here, &format!("{hunt} 100..120"), 0, "seeds      20 ran");
+}

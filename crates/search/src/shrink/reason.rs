@@ -20,6 +20,8 @@ impl Reason {
     pub fn new(check: &str, evidence: &str) -> Self {
         let form = match check {
             STALLED => form_of_stall(evidence),
+            // Two runs can begin to differ anywhere.
+            DETERMINISM => String::new(),
             // The log of a flood is cut off at any line.
             KEEPS_RUNNING if form(evidence).contains(FLOODS) => form(evidence),
             // All panics of a server have the same exit code.
@@ -49,7 +51,7 @@ impl Reason {
                 let broken = broken_bounds(summary, expect);
                 let expected = broken.iter().find(|(key, _)| expect.violates.as_deref() == Some(key));
                 let (key, why) = expected.or(broken.first())?;
-                Some((Reason { check: (*key).to_owned(), form: String::new() }, why.clone()))
+                Some((Reason::new(key, why), why.clone()))
             }
             Ending::Undecided(_) | Ending::Unplayable(_) => None,
         }
@@ -62,7 +64,7 @@ impl Reason {
 
     /// Returns the reason for two different runs from the same seed.
     pub fn nondeterminism() -> Self {
-        Reason::new("determinism", "")
+        Reason::new(DETERMINISM, "")
     }
 
     /// Returns whether a run without this check could show something else. A server that cannot start would only stall.
@@ -77,6 +79,7 @@ impl Reason {
 }
 
 const STALLED: &str = "stalled";
+const DETERMINISM: &str = "determinism";
 const KEEPS_RUNNING: &str = "keeps-running";
 const FLOODS: &str = "floods its output";
 const NOT_READY: &str = "is not ready: it";
