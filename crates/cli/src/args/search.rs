@@ -70,7 +70,7 @@ pub(crate) struct SweepArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
-    /// Run every seed twice and compare the runs [default: only multiples of 64]
+    /// Run every seed twice and compare the runs [default: all for real programs, else multiples of 64]
     #[arg(long)]
     pub twice: bool,
     /// Print JSON instead of text
