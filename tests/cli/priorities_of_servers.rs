@@ -81,6 +81,7 @@ fn the_users_checks_judge_every_seed() {
         (&["anytime", "eventually"], "eventually"),
         (&["serial_driver"], "serial_driver"),
         (&["serial_driver", "anytime"], "anytime"),
+        (&["parallel_driver", "eventually"], "eventually"),
     ] {
         let add = |project: Project, prefix: &&str| project.with(&format!("t/{prefix}_a"), "true");
         let project = prefixes.iter().fold(template(&prefixes.join(" "), changes.clone()), add);

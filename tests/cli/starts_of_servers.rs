@@ -168,6 +168,29 @@ fn a_failure_that_a_cold_start_does_not_repeat_accuses_nobody() {
 }
 
 #[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_snapshot_that_changes_a_run_gets_a_warning_and_accuses_nobody() {
+    let start = r#"read word <"$(dirname "$0")/word"; echo "$word" >seen
+        for n in $(seq 1000); do : </dev/null; done; exec "$(dirname "$0")/ledger""#;
+    let config = json!({ "cluster_setup": "true", "boot_seed": 1, "durable": false });
+    let project = ledger("stale snapshot", "", json!({ "config": config })).with("start", start);
+    std::fs::write(project.0.join("word"), "before\n").unwrap();
+
+    // The hunt compares its run 32 with a cold start.
+    let hunt = "hunt s.json --seeds 0..36 --no-failpoints --results stored --set config.command=./start";
+    let hunt = &format!("{hunt} --set run.for=1s");
+    let lines = || std::fs::read_to_string(project.0.join("stored/shard-00001-of-00001.jsonl")).unwrap_or_default();
+    std::thread::scope(|scope| {
+        let hunter = scope.spawn(|| project.expect(hunt, 0, "a snapshot has changed a run of seed 32, so all later"));
+        while lines().lines().count() < 6 && !hunter.is_finished() {
+            std::thread::sleep(std::time::Duration::from_millis(5));
+        }
+        std::fs::write(project.0.join("next"), "afterwards\n").unwrap();
+        std::fs::rename(project.0.join("next"), project.0.join("word")).unwrap();
+    });
+}
+
+#[test]
 #[ignore = "needs namespaces"]
 fn the_set_up_runs_once_for_all_settings_that_a_hunt_varies() {
     let source = tempfile::NamedTempFile::new_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
