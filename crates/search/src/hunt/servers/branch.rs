@@ -1,20 +1,22 @@
 //! Derives a run from an earlier one: a failpoint, and the steps after it that make its damage matter.
 
-use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM};
+mod outage;
+
+use super::cluster::{BRIEF, CATCH_UP, Cluster, LONG, MEDIUM};
 use super::corpus::Target;
 use super::coverage::{InjectionPoint, InjectionPoints};
 use super::crash_states::Alarm;
 use super::faults::{Position, Sequel};
 use super::mutation::{Mutation, end_of, start_of};
-use super::steps::{all_but, power_failure};
+use super::steps::all_but;
 use super::{MILLISECOND, in_millis};
 use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;
+use outage::Outage;
 use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
 use splitbrain_core::node::failpoints::Side;
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Nanos, NodeId, Stream};
-use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::faults::declared::{self, Failpoint, Fault, Partition, Shape};
 use std::ops::Range;
 
@@ -22,9 +24,6 @@ use std::ops::Range;
 pub const RANDOM_DISKS: Range<u32> = 16..1000;
 /// The number of further writes that clients get acknowledged before a step relies on there being some.
 const FEW_WRITES: u64 = 3;
-
-/// The number of syncs that background work may still need after one of its calls.
-const FEW_SYNCS: u64 = 8;
 
 /// The number of reads that can fail in that time.
 const READ_ERRORS: u64 = 16;
@@ -102,13 +101,6 @@ struct Branch<'t> {
     few_writes: Nanos,
 }
 
-struct Outage {
-    /// That of the failpoint's effect.
-    length: Nanos,
-    /// The faults that end a server which the failpoint has left running.
-    restarts: Vec<Fault>,
-}
-
 /// Returns a run that equals that of the target up to one of its injection points, and has a failpoint there.
 pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
     let branch = Branch::draw(target, cluster, draws);
@@ -170,89 +162,6 @@ impl<'t> Branch<'t> {
         }
     }
 
-    fn outage(&self, draws: &mut Stream) -> Outage {
-        let Branch { target, cluster, strike, follow_up, start, brief, medium, long, few_writes } = *self;
-        let lasting = |length| Outage { length, restarts: Vec::new() };
-        let ended_by = |restart| Outage { length: Nanos::ZERO, restarts: vec![restart] };
-        let answered = target.entry.points.answered.filter(|_| target.fault.needs_open_write());
-
-        match strike.action {
-            // A write that begins during the outage would come before the final reads.
-            Kill | Crash | CrashAll if follow_up == FollowUp::FinalReads => lasting(MILLISECOND),
-            Kill | Crash | CrashAll => lasting(pick(&[brief, brief, brief, medium], draws)),
-            Stall if target.fault.sequel == Sequel::Restart => self.race(draws),
-            Error if target.fault.sequel == Sequel::LateLoss => self.late_loss(draws),
-            Error if let Some(answered) = answered => {
-                // Without the nodes that lag, the answer can take longer.
-                let margin = if follow_up == FollowUp::Majority { cluster.time(AT_ONCE, draws) } else { MILLISECOND };
-                let delay = in_millis(answered) - in_millis(strike.point.time) + margin;
-                ended_by(power_failure_after(strike, delay, cluster))
-            }
-            Error => ended_by(after_error(strike, few_writes, cluster, draws)),
-            // The other threads may have acknowledged what this one has not done, so it never gets to do it.
-            Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
-                let all = declared::Target::All;
-                let end = if cluster.is_durable { power_failure(all) } else { declared::Kill::new().on(all) };
-
-                // If this call stores the open write, another thread could soon store it too.
-                let answered = answered.filter(|_| target.is_first_try && target.entry.points.is_busy);
-                let delay = answered.map_or(few_writes, |time| in_millis(time).saturating_sub(start) + MILLISECOND);
-                Outage { length: delay + MILLISECOND, restarts: vec![end.at(start + delay).lasting(MILLISECOND)] }
-            }
-            Stall => lasting(pick(&[brief, medium, long], draws)),
-            Pause => lasting(medium),
-            other => unreachable!("the hunt never chooses `{}`", other.word()),
-        }
-    }
-
-    /// The other threads acknowledge some writes. The stalled one then gets the time to finish, but little more.
-    fn race(&self, draws: &mut Stream) -> Outage {
-        let Branch { target, cluster, strike, follow_up, start, brief, medium, few_writes, .. } = *self;
-        let few_syncs = in_millis(strike.point.sync_max * FEW_SYNCS) + MILLISECOND;
-        let longest = in_millis(Nanos(self.period().0 / 2)).min(cluster.timeout).max(few_writes);
-        let (length, work) = match (target.is_first_try, follow_up) {
-            (true, FollowUp::Majority) => (longest, few_syncs.max(cluster.time(AT_ONCE, draws))),
-            (true, _) => (longest, few_syncs),
-            (false, _) => (pick(&[few_writes, longest, medium], draws), pick(&[few_syncs, brief], draws)),
-        };
-
-        // Of two nodes, the other one would repair the damage.
-        let whom = if cluster.nodes == 2 { declared::Target::All } else { strike.point.node.into() };
-        let cuts_power = cluster.is_durable && !target.is_first_try && pick(&[true, false], draws);
-        let restart = if cuts_power { power_failure(whom) } else { declared::Kill::new().on(whom) };
-        Outage { length, restarts: vec![restart.at(start + length + work).lasting(MILLISECOND)] }
-    }
-
-    /// Estimates the time until the server repeats the call, which could repair the damage.
-    fn period(&self) -> Nanos {
-        // A failpoint is armed halfway from the previous call.
-        let InjectionPoint { time, armed_at, .. } = *self.strike.point;
-        self.target.entry.points.again.map_or((time - armed_at) * 2, |again| again.saturating_sub(time))
-    }
-
-    fn late_loss(&self, draws: &mut Stream) -> Outage {
-        let Branch { target, cluster, strike: Strike { point, .. }, start, medium, long, few_writes, .. } = *self;
-        let delay = match in_millis(Nanos(self.period().0 / 4 * 3)) {
-            most if target.is_first_try && target.entry.points.again.is_some() && most > few_writes => most.min(long),
-            _ if target.is_first_try => medium,
-            _ => pick(&[few_writes * 2, medium, long], draws),
-        };
-
-        let at = |fault: Fault| fault.at(start + delay).lasting(Nanos::ZERO);
-        let restarts = match point.call {
-            _ if !cluster.is_durable => vec![at(declared::Kill::new().on(point.node))],
-            // A server may restart only its workers, and then trusts the pages of its log. See `power_failure_after`.
-            CallKind::Sync if target.entry.points.is_busy => vec![power_failure_after(self.strike, delay, cluster)],
-            CallKind::Sync => {
-                let mut at_exit = power_failure(point.node.into()).lasting(Nanos::ZERO);
-                at_exit.timing.when = Some(Pattern { fact: "Ended".to_owned(), fields: Vec::new(), times: 1 });
-                vec![at(power_failure(point.node.into())), at_exit]
-            }
-            _ => vec![at(power_failure(point.node.into()))],
-        };
-        Outage { length: Nanos::ZERO, restarts }
-    }
-
     fn failpoint(&self, length: Nanos) -> Fault {
         if !(self.strike.fails_read() && self.target.is_first_try) {
             return self.strike.failpoint(length);
@@ -292,30 +201,6 @@ impl<'t> Branch<'t> {
 fn calm_until(job: &Job, time: Nanos, cluster: &Cluster) -> Nanos {
     let faults = job.mutation.iter().flat_map(|mutation| &mutation.faults);
     faults.filter(|fault| time <= end_of(fault) + cluster.aftermath()).map(start_of).fold(in_millis(time), Nanos::min)
-}
-
-/// A server may refuse all work after an error, until its administrator restarts it. If it goes on instead, what it
-/// acknowledges must survive.
-fn after_error(
-    strike @ Strike { point, .. }: Strike,
-    few_writes: Nanos,
-    cluster: &Cluster,
-    draws: &mut Stream,
-) -> Fault {
-    let start = in_millis(point.time);
-    if point.call == CallKind::Sync && cluster.is_durable && pick(&[true, true, false], draws) {
-        return power_failure_after(strike, few_writes, cluster);
-    }
-    let delay = pick(&[cluster.time(AT_ONCE, draws), few_writes, few_writes], draws);
-    let delay = if point.call == CallKind::Read { few_writes * 2 } else { delay };
-    declared::Kill::new().on(point.node).at(start + delay).lasting(Nanos::ZERO)
-}
-
-/// Linux forgets a failed sync but keeps its pages, and hardly any server survives a restart and then a power failure.
-/// So the power fails before the server can have restarted.
-fn power_failure_after(Strike { point, .. }: Strike, delay: Nanos, cluster: &Cluster) -> Fault {
-    let delay = delay.min(in_millis(cluster.timeout.saturating_sub(MILLISECOND)));
-    power_failure(point.node.into()).at(in_millis(point.time) + delay).lasting(Nanos::ZERO)
 }
 
 /// Returns two cuts, after which the only majority consists of the struck node and of others that have lagged. So the
