@@ -81,13 +81,19 @@ fn the_users_checks_judge_every_seed() {
         (&["anytime", "eventually"], "eventually"),
         (&["serial_driver"], "serial_driver"),
         (&["serial_driver", "anytime"], "anytime"),
-        (&["parallel_driver", "eventually"], "eventually"),
     ] {
         let add = |project: Project, prefix: &&str| project.with(&format!("t/{prefix}_a"), "true");
         let project = prefixes.iter().fold(template(&prefixes.join(" "), changes.clone()), add);
         let report = project.expect("hunt s.json --seeds 0..20", 0, "verdict    pass");
         let line = report.lines().find(|line| line.contains(&format!("{judge}_a exits with 0"))).unwrap();
         assert!(line.contains("passed in 20 seeds"), "{prefixes:?}: {report}");
+    }
+
+    // An `eventually_` may rely on a driver. Short runs wait for one, once the hunt has seen when it begins.
+    let project = template("driver eventually", changes).with("t/parallel_driver_a", "true");
+    let report = project.with("t/eventually_a", "true").expect("hunt s.json --seeds 0..20", 0, "verdict    pass");
+    for command in ["parallel_driver_a", "eventually_a"] {
+        assert!(report.contains(&format!("passed in 19 seeds  always  {command}")), "{report}");
     }
 }
 
