@@ -1,6 +1,7 @@
 //! Nightly hunts of real programs: rare bugs, the coverage, and the steps of the generated workflow.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use super::hunts_of_servers::ledger;
 use super::inspection_of_servers::shell;
 use super::servers::Project;
 use super::{Ran, folder};
@@ -41,6 +42,26 @@ fn an_edit_that_leaves_a_rare_bug_is_no_fix() {
     }
     build(u32::MAX);
     project.expect("replay found --search 20", 4, "would decide");
+    project.expect("replay found", 0, "fixed, no longer fails");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_restart_in_a_narrow_window_gets_a_control_that_follows_its_call() {
+    let changes = json!({
+        "config": { "reads_first": true },
+        "workload": { "keys": 3, "think": ["50ms", "150ms"], "mix": { "put": 1 } },
+        "run": { "for": "1252ms", "after_faults": "0s" },
+        "faults": [{ "crash": { "at": "1250ms", "for": "1ms", "target": "n1", "unsynced": "any" } }],
+    });
+    let project = ledger("window", "rewrites-in-place", changes);
+    let sweep = "sweep s.json --set disk.sync=10ms --seeds 80..1000 --until-failure --failures found";
+    project.expect(sweep, 1, "new        found/");
+
+    let build = |edit: &str| shell(&project, &format!("sed '{edit}' main.c >edited.c && cc -O1 -o ledger edited.c"));
+    build("s/requests % 5 == 0/requests % 7 == 0/");
+    project.expect("replay found", 1, r#""function":"rewrite < main""#);
+    build("s/^    MUST(ftruncate(ledger, 0));//");
     project.expect("replay found", 0, "fixed, no longer fails");
 }
 

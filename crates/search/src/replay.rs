@@ -8,13 +8,16 @@
 //! |---|---|
 //! | `runs` | the runs of one seed |
 //! | `moves`, `aim` | the failpoints at other calls of the stored seed; those of another seed |
+//! | `anchor` | the failpoint in place of a restart that has only a time |
 //! | `rate` | the number of seeds that must pass |
 
 mod aim;
+mod anchor;
 mod moves;
 mod rate;
 mod runs;
 
+pub use anchor::Anchor;
 pub use rate::{Hypothesis, NARROWING, PerMillion, Rate};
 
 use crate::shrink::Reason;
@@ -31,6 +34,8 @@ const ENOUGH_FAILURES: u32 = 5;
 /// It must also show later whether the failure has become more frequent, and so takes this many seeds or runs.
 const ENOUGH_SEEDS: u32 = 16;
 const ENOUGH_RUNS: u64 = 20;
+/// The number of runs that the stored faults get for that, if an anchor could replace one of them.
+const RUNS_BEFORE_ANCHOR: u64 = 32;
 /// The measurement that is compared with it makes up for that small sample.
 const FAILURES_OF_COMPARISON: u32 = 24;
 
@@ -38,7 +43,7 @@ const FAILURES_OF_COMPARISON: u32 = 24;
 pub type Load<'a> = &'a (dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>> + Sync);
 
 /// What the search has found in the program that had the failure.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Control {
     /// Among the seeds that had the chance to fail.
@@ -46,6 +51,9 @@ pub struct Control {
     /// The time at which the last failpoint has struck in the stored run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub strike: Option<Nanos>,
+    /// The failpoint that the other seeds have, if the stored faults seldom fail in them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub anchor: Option<Anchor>,
     /// Whether another known bug can have caused some of those failures.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shared: bool,
@@ -142,14 +150,14 @@ pub struct Stored<'a> {
     /// The indexes of the faults that had an effect, if its file has them.
     pub struck: Option<&'a [usize]>,
     /// Scenarios and the files of earlier releases have none.
-    pub control: Option<Control>,
+    pub control: Option<&'a Control>,
 }
 
 impl Stored<'_> {
     /// Returns what a search must exclude before the failure counts as fixed.
     pub fn hypothesis(&self) -> Hypothesis {
         let assumed = Hypothesis::Assumed(self.ready.kind().replay.assumed_one_in);
-        let Some(Control { rate, shared, .. }) = self.control else { return assumed };
+        let Some(&Control { rate, shared, .. }) = self.control else { return assumed };
 
         // A shared rate is only an upper bound.
         let measured = Hypothesis::Measured(rate);
@@ -165,10 +173,24 @@ impl Stored<'_> {
             let (aim, options) = (self.aim()?, RunOptions { places: true, ..RunOptions::default() });
             aim.time_among(&self.ready.run_with(self.seed, options).observations.places.strikes)
         });
-        let control = Control { rate: Rate::default(), strike, shared: false };
+        let anchor = self.control.and_then(|control| control.anchor.clone());
+        let mut control = Control { strike, anchor, ..Control::default() };
         let is_enough =
             |rate: Rate, runs| rate.failed >= ENOUGH_FAILURES && (rate.seeds >= ENOUGH_SEEDS || runs >= ENOUGH_RUNS);
-        let rate = Stored { control: Some(control), ..*self }.count(seeds, &is_enough, progress)?;
+
+        // Only the recorded run is sure to show the window. An anchor makes each seed dearer, so it is the last resort.
+        if self.control.is_none() && self.ready.kind().has_places && self.aim().is_none() {
+            let is_trial_over = |rate, runs| is_enough(rate, runs) || runs >= RUNS_BEFORE_ANCHOR;
+            let rate = self.count(None, &is_trial_over, progress)?;
+            if rate.failed >= ENOUGH_FAILURES && seeds.is_none() {
+                return Some(Control { rate, ..control });
+            }
+            if let Some((anchor, time)) = (rate.failed < ENOUGH_FAILURES).then(|| self.find_anchor()).flatten() {
+                (control.anchor, control.strike) = (Some(anchor), Some(time));
+            }
+        }
+
+        let rate = Stored { control: Some(&control), ..*self }.count(seeds, &is_enough, progress)?;
         Some(Control { rate, ..control })
     }
 
@@ -180,6 +202,13 @@ impl Stored<'_> {
         self.count(None, &is_enough, progress)
     }
 
+    /// Returns the scenario of the other seeds, unless it is the stored one.
+    fn anchored(&self) -> Result<Option<Box<dyn Runnable>>, String> {
+        let anchor = self.control.and_then(|control| control.anchor.as_ref());
+        let misfit = || "the `anchor` of the control does not fit the scenario".to_owned();
+        anchor.map(|anchor| self.with_anchor(anchor).ok_or_else(misfit)).transpose()
+    }
+
     /// Counts the other seeds that fail for the stored reason. Another bug of the same check must not raise the rate.
     fn count(
         &self,
@@ -189,10 +218,12 @@ impl Stored<'_> {
     ) -> Option<Rate> {
         let runs_max = self.ready.kind().replay.runs_of_control;
         let (mut rate, mut all_runs) = (Rate::default(), 0);
-        for (runs, count) in self.other_seeds(seeds.unwrap_or(runs_max), Purpose::Control).zip(1..) {
+        let anchored = self.anchored().ok()?;
+        let varied = Stored { ready: anchored.as_deref().unwrap_or(self.ready), ..*self };
+        for (runs, count) in varied.other_seeds(seeds.unwrap_or(runs_max), Purpose::Control).zip(1..) {
             progress(count);
             all_runs += runs.len() as u64;
-            rate.seeds += u32::from(self.is_tested_by(&runs));
+            rate.seeds += u32::from(varied.is_tested_by(&runs));
             rate.failed += u32::from(runs.iter().any(|run| self.has_its_reason(run)));
 
             if seeds.is_none() && (is_enough(rate, all_runs) || all_runs >= runs_max) {
@@ -216,6 +247,24 @@ impl Stored<'_> {
             return findings;
         }
 
+        match self.anchored() {
+            Ok(None) => self.search_other_seeds(&mut findings, seeds, progress),
+            Ok(Some(ready)) => {
+                // An edit can remove the call of the anchor.
+                let anchor = self.control.and_then(|control| control.anchor.as_ref());
+                findings.idle.extend(anchor.map(|Anchor { index, fault }| (*index, fault.headline())));
+                Stored { ready: &*ready, ..*self }.search_other_seeds(&mut findings, seeds, progress);
+
+                if let Some(found) = findings.failure.as_mut().filter(|found| found.seed != self.seed) {
+                    found.variant.get_or_insert_with(|| Box::new(ready.scenario().file.clone()));
+                }
+            }
+            Err(why) => findings.undecided = Some(why),
+        }
+        findings
+    }
+
+    fn search_other_seeds(&self, findings: &mut Findings, seeds: Option<u64>, progress: &mut dyn FnMut(u64)) {
         let (budget, needed) = (self.ready.kind().replay, self.hypothesis().seeds_needed());
         for runs in self.other_seeds(seeds.unwrap_or(budget.seeds_max), Purpose::Search) {
             findings.seeds += 1;
@@ -232,7 +281,6 @@ impl Stored<'_> {
                 break;
             }
         }
-        findings
     }
 
     /// What leads up to a failpoint may be rare, and the stored seed is the most likely to have it.

@@ -281,7 +281,7 @@ fn updated(
     }
 
     let is_broken = replayed.answer == Answer::StillFails && replayed.state != "fails differently";
-    let lacks_own = file.control.is_none_or(|control| control.shared);
+    let lacks_own = file.control.as_ref().is_none_or(|control| control.shared);
     let wants_control = args.accept.is_some() || args.update && (lacks_own || args.search.is_some());
     if is_broken
         && wants_control

@@ -19,7 +19,8 @@ pub(crate) struct Searcher<'a> {
 
 pub(crate) fn stored<'a>(file: &'a FailureFile, ready: &'a dyn Runnable, load: Load<'a>) -> Stored<'a> {
     let FailureFile { seed, check, evidence, struck, control, .. } = file;
-    Stored { ready, load, seed: seed.0, check, evidence: Some(evidence), struck: struck.as_deref(), control: *control }
+    let (struck, control) = (struck.as_deref(), control.as_ref());
+    Stored { ready, load, seed: seed.0, check, evidence: Some(evidence), struck, control }
 }
 
 impl Searcher<'_> {

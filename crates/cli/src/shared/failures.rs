@@ -43,7 +43,7 @@ pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
         let mut others = open.iter().filter(|(other, it)| other != path && it.id == file.id).map(|(_, it)| kind_of(it));
         // A copy of the file is no other bug.
         let is_shared = others.any(|other| other != kind_of(file) && other.can_pass_for(&kind_of(file)));
-        if let Some(control) = file.control.filter(|control| is_shared && !control.shared) {
+        if let Some(control) = file.control.clone().filter(|control| is_shared && !control.shared) {
             write(path.clone(), &FailureFile { control: Some(Control { shared: true, ..control }), ..file.clone() })?;
         }
     }

@@ -214,11 +214,15 @@ fn length_of_stall(timeout: Nanos, draws: &mut Stream) -> Nanos {
 }
 
 fn stall(calls: &Calls, call: usize, side: Side) -> Fault {
+    failpoint_at(calls, call, Failpoint::new(FailpointAction::Stall).side(side))
+}
+
+pub fn failpoint_at(calls: &Calls, call: usize, failpoint: Failpoint) -> Fault {
     let (point, Name { file, line, function }) = (calls.point(call), Name::of(&calls.all[call].place));
-    let mut stall = Failpoint::new(FailpointAction::Stall).side(side).call(point.call);
-    (stall.file, stall.line, stall.function, stall.skip) =
+    let mut failpoint = failpoint.call(point.call);
+    (failpoint.file, failpoint.line, failpoint.function, failpoint.skip) =
         (file, line, function, (point.skip > 0).then_some(point.skip));
-    stall.on(point.node).at(point.armed_at)
+    failpoint.on(point.node).at(point.armed_at)
 }
 
 fn any_side(draws: &mut Stream) -> Side {
