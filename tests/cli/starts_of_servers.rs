@@ -183,7 +183,7 @@ fn a_snapshot_that_changes_a_run_gets_a_warning_and_accuses_nobody() {
     std::thread::scope(|scope| {
         let hunter = scope.spawn(|| project.expect(hunt, 0, "a snapshot has changed a run of seed 32, so all later"));
         while lines().lines().count() < 6 && !hunter.is_finished() {
-            std::thread::sleep(std::time::Duration::from_millis(5));
+            shell(&project, "sleep 0.01");
         }
         std::fs::write(project.0.join("next"), "afterwards\n").unwrap();
         std::fs::rename(project.0.join("next"), project.0.join("word")).unwrap();

@@ -54,6 +54,9 @@ pub struct Control {
     /// The failpoint that the other seeds have, if the stored faults seldom fail in them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anchor: Option<Anchor>,
+    /// The rate without that. An anchor lets so many seeds fail that a rise would not show.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unanchored: Option<Rate>,
     /// Whether another known bug can have caused some of those failures.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shared: bool,
@@ -179,27 +182,32 @@ impl Stored<'_> {
             |rate: Rate, runs| rate.failed >= ENOUGH_FAILURES && (rate.seeds >= ENOUGH_SEEDS || runs >= ENOUGH_RUNS);
 
         // Only the recorded run is sure to show the window. An anchor makes each seed dearer, so it is the last resort.
-        if self.control.is_none() && self.ready.kind().has_places && self.aim().is_none() {
+        let may_anchor = self.control.is_none() && self.ready.kind().has_places && self.aim().is_none();
+        if may_anchor || control.anchor.is_some() {
             let is_trial_over = |rate, runs| is_enough(rate, runs) || runs >= RUNS_BEFORE_ANCHOR;
-            let rate = self.count(None, &is_trial_over, progress)?;
-            if rate.failed >= ENOUGH_FAILURES && seeds.is_none() {
+            let rate = Stored { control: None, ..*self }.count(None, &is_trial_over, progress)?;
+            let is_weak = rate.failed < ENOUGH_FAILURES;
+            if may_anchor && !is_weak && seeds.is_none() {
                 return Some(Control { rate, ..control });
             }
-            if let Some((anchor, time)) = (rate.failed < ENOUGH_FAILURES).then(|| self.find_anchor()).flatten() {
+
+            if let Some((anchor, time)) = (may_anchor && is_weak).then(|| self.find_anchor()).flatten() {
                 (control.anchor, control.strike) = (Some(anchor), Some(time));
             }
+            control.unanchored = control.anchor.is_some().then_some(rate);
         }
 
         let rate = Stored { control: Some(&control), ..*self }.count(seeds, &is_enough, progress)?;
         Some(Control { rate, ..control })
     }
 
-    /// Repeats the control with today's programs. Returns `None` after an interrupt.
+    /// Repeats the control with today's programs, but without its anchor. Returns `None` after an interrupt.
     pub fn rate(&self, progress: &mut dyn FnMut(u64)) -> Option<Rate> {
         let is_enough = |rate: Rate, _| {
             rate.failed >= FAILURES_OF_COMPARISON || rate.passed() >= ENOUGH_SEEDS && rate.failed >= ENOUGH_FAILURES
         };
-        self.count(None, &is_enough, progress)
+        let control = self.control.filter(|control| control.anchor.is_none());
+        Stored { control, ..*self }.count(None, &is_enough, progress)
     }
 
     /// Returns the scenario of the other seeds, unless it is the stored one.

@@ -110,7 +110,7 @@ fn rise(file: &FailureFile, hunted: Rate, entry: &Entry, searcher: Searcher) -> 
     }
 
     // A hunt turns away from a frequent failure, so its own count can hide a rise. Only an edit changes the control.
-    let earlier = file.control.as_ref()?.rate;
+    let earlier = file.control.as_ref().map(|control| control.unanchored.unwrap_or(control.rate))?;
     if file.host.as_ref().is_some_and(|recorded| changed_files(recorded).is_empty()) {
         return None;
     }
