@@ -8,7 +8,7 @@
 //! |---|---|
 //! | `runs` | the runs of one seed |
 //! | `moves`, `aim` | the failpoints at other calls of the stored seed; those of another seed |
-//! | `anchor` | the failpoint in place of a restart that has only a time |
+//! | `anchor` | the failpoint that replaces a restart at a fixed time |
 //! | `rate` | the number of seeds that must pass |
 
 mod aim;

@@ -1,4 +1,4 @@
-//! Ties a restart that has only a time to the call that it has interrupted.
+//! Ties a restart at a fixed time to the call that it has interrupted.
 //!
 //! In another seed, that time seldom falls into the same narrow window. A failpoint can follow the call.
 
@@ -19,7 +19,7 @@ const RECENT_CALLS: usize = 8;
 /// The number of runs after which no anchor is found.
 const TRIES: usize = 20;
 
-/// A failpoint that causes the stored failure in place of one of its faults.
+/// A failpoint that replaces one stored fault, and causes the same failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Anchor {
