@@ -16,7 +16,7 @@ fn root() -> &'static Path {
 }
 
 pub fn splitbrain(arguments: &[&str]) -> String {
-    let ran = Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).current_dir(root()).output().unwrap();
+    let ran = crate::program().args(arguments).output().unwrap();
     assert!(ran.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&ran.stderr));
     String::from_utf8(ran.stdout).unwrap()
 }
@@ -218,7 +218,7 @@ fn a_recorded_history_shows_the_conflicting_operations() {
     ];
     std::fs::write(&history, lines.join("\n")).unwrap();
     let arguments = ["check", history.to_str().unwrap(), "--html", page.to_str().unwrap()];
-    let ran = Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).output().unwrap();
+    let ran = crate::program().args(arguments).output().unwrap();
     assert_eq!(ran.status.code(), Some(1), "{}", String::from_utf8_lossy(&ran.stderr));
     let found = evaluate(
         &page,
@@ -273,7 +273,7 @@ fn a_proof_is_shown_in_steps_with_the_names_of_its_transactions() {
     let (history, page) = (folder.join("stale.hist"), folder.join("stale.html"));
     std::fs::write(&history, "[x:=1] [x:=2] [x==1]").unwrap();
     let arguments = ["check", history.to_str().unwrap(), "--html", page.to_str().unwrap()];
-    assert_eq!(Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).output().unwrap().status.code(), Some(1));
+    assert_eq!(crate::program().args(arguments).output().unwrap().status.code(), Some(1));
     let found = evaluate(&page, r##"return { proof: texts("#proof li"), story: texts("#story li") };"##);
     assert!(found["proof"][1].as_str().unwrap().ends_with("T2 came before T1"), "{found:#}");
     assert!(found["story"][2].as_str().unwrap().contains("T3 txn"), "{found:#}");

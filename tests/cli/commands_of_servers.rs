@@ -225,7 +225,8 @@ fn a_test_in_rust_passes_only_with_the_hunt() {
 
     let programs = Path::new(env!("CARGO_BIN_EXE_splitbrain")).parent().unwrap();
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap());
-    let passes = || Command::new(&caller).current_dir(&folder).env("PATH", &path).output().unwrap().status.success();
+    let passes =
+        || crate::as_of_user(&caller).current_dir(&folder).env("PATH", &path).output().unwrap().status.success();
 
     let project = project.with("t/serial_driver_a", "true");
     assert!(passes());

@@ -4,13 +4,12 @@
 use super::servers::Project;
 use super::{Ran, program};
 use serde_json::{Value, json};
-use std::process::Command;
 
 const CRASH: &str = include_str!("servers/inside/crash.c");
 
 /// Runs a line in a shell, and returns its standard output.
 pub fn shell(project: &Project, line: &str) -> String {
-    let ran: Ran = Command::new("sh").args(["-ec", line]).current_dir(&project.0).output().unwrap().into();
+    let ran: Ran = crate::as_of_user("sh").args(["-ec", line]).current_dir(&project.0).output().unwrap().into();
     assert_eq!(ran.code, 0, "{line}\n{}{}", ran.out, ran.err);
     ran.out
 }

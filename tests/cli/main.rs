@@ -103,9 +103,15 @@ const TWO_LEADERS: &str = "scenarios/raft/bugs/vote-not-persisted-two-leaders.js
 
 /// Returns the program with the root of the repository as its working directory.
 fn program() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
+    let mut command = as_of_user(env!("CARGO_BIN_EXE_splitbrain"));
     command.current_dir(env!("CARGO_MANIFEST_DIR"));
-    // Cargo sets this. The loader of a server would search it, and each run would depend on the path of the checkout.
+    command
+}
+
+/// Returns a command without Cargo's library path. The loader of a server would search it, and each run would depend on
+/// the path of the checkout. Use this for all that can start splitbrain, or their digests differ.
+fn as_of_user(program: impl AsRef<std::ffi::OsStr>) -> Command {
+    let mut command = Command::new(program);
     if cfg!(target_os = "linux") {
         command.env_remove("LD_LIBRARY_PATH");
     }

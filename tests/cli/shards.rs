@@ -2,7 +2,7 @@
 
 use crate::{Ran, folder, program};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// A quick sweep in which some seeds fail.
 const MIXED: &str = "sweep raft/bugs/vote-not-persisted-two-leaders --set expect.violates=null --seeds 0..40";
@@ -170,7 +170,7 @@ fn a_recorded_hunt_is_the_plain_one_and_small_shards_share_the_plans() {
 pub fn shell(place: &Path, line: &str) -> Ran {
     let tools = Path::new(env!("CARGO_BIN_EXE_splitbrain")).parent().unwrap().display().to_string();
     let path = format!("{tools}:{}", std::env::var("PATH").unwrap());
-    Command::new("bash").args(["-c", line]).current_dir(place).env("PATH", path).output().unwrap().into()
+    crate::as_of_user("bash").args(["-c", line]).current_dir(place).env("PATH", path).output().unwrap().into()
 }
 
 #[test]

@@ -4,7 +4,6 @@ use crate::browser::{evaluate, page, splitbrain};
 use rayon::prelude::*;
 use std::panic::catch_unwind;
 use std::path::Path;
-use std::process::Command;
 
 /// A shrunk schedule has requests that no client begins.
 #[test]
@@ -23,7 +22,7 @@ fn the_page_of_a_shrunk_stale_read_has_its_operations() {
 fn step_through(protocol: &str, bug: &str) {
     let name = format!("shrunk-{protocol}-{bug}");
     let shrunk = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.json"));
-    let mut hunt = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
+    let mut hunt = crate::program();
     hunt.args(["hunt", protocol, "--bug", bug, "--seeds", "0..3000", "-j1", "--out"]).arg(&shrunk).output().unwrap();
     splitbrain(&["run", shrunk.to_str().unwrap()]);
 
