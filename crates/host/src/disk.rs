@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use splitbrain_core::node::external::{FileChange, FileEffect, LogKind, LogLine};
 use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, Stable, Stream};
 use splitbrain_kernel::files::{
-    Change, Extent, Fate, Files, Inode, JournalKind, ROOT, Remains, Request, Synced, Tree, losses,
+    Change, Extent, Fate, Files, Inode, JournalKind, Loss, ROOT, Remains, Request, Synced, Tree, losses,
 };
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -95,6 +95,19 @@ fn fingerprint(tree: &Tree, inode: Inode) -> u128 {
     Digest::of(&(inode.is_directory, tree.attributes(inode), tree.content(inode).fingerprint(), entries))
 }
 
+/// What a power failure has left.
+#[derive(Clone)]
+pub struct AfterCrash {
+    image: Image,
+    /// The bytes that each file has lost. Only a run with a trace knows them.
+    lost: Vec<FileChange>,
+}
+
+/// A trace must not change the digest.
+impl Hash for AfterCrash {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 #[derive(Clone, Hash)]
 pub enum Record {
     Install(Image, FileSystem),
@@ -114,7 +127,7 @@ pub enum Record {
     },
     /// Changes nothing. The engine counts the fault if it delays a record.
     Full,
-    Crash(Image),
+    Crash(AfterCrash),
     WriteBack,
     /// A change by the fault `damage`. It is on the disk at once.
     Damage {
@@ -173,21 +186,25 @@ impl Stable for Disk {
                 self.files.change(path, change);
                 self.files.sync(changed, &Extent::Whole, true, None);
             }
-            Record::Crash(remains) => self.files.restart(Tree::clone(&remains.0)),
+            Record::Crash(AfterCrash { image, .. }) => self.files.restart(Tree::clone(&image.0)),
             Record::WriteBack => self.files.write_back(),
         }
     }
 
-    fn file_change(record: &Record) -> Option<FileChange> {
-        let Record::Change { path, change, .. } = record else { return None };
+    fn file_changes(record: &Record) -> Vec<FileChange> {
+        let (path, change) = match record {
+            Record::Change { path, change, .. } => (path, change),
+            Record::Crash(AfterCrash { lost, .. }) => return lost.clone(),
+            _ => return Vec::new(),
+        };
         let (inode, does) = match change {
             Change::Write { file, offset, bytes } => (file, FileEffect::Writes(*offset..offset + bytes.len())),
             Change::Resize { file, size } => (file, FileEffect::Resizes(*size)),
             Change::Link { inode, from: Some(_), to: Some(_) } => (inode, FileEffect::Renames),
             Change::Link { inode, to: None, .. } => (inode, FileEffect::Removes),
-            _ => return None,
+            _ => return Vec::new(),
         };
-        Some(FileChange { file: inode.number, path: path.clone(), does })
+        vec![FileChange { file: inode.number, path: path.clone(), does }]
     }
 
     fn is_of_cache(record: &Record) -> bool {
@@ -227,14 +244,9 @@ impl Disk {
         self.draw_remains(Some(choice), &mut draws_of(choice, node), sector)
     }
 
-    /// Returns one sentence for each file that differs after a power failure.
-    fn describe(&self, remains: &Tree) -> Vec<String> {
-        let last_sync = |inode: Inode| match self.last_syncs.get(&inode) {
-            Some(time) => format!(" (last synced at {})", time.rounded()),
-            None => String::new(),
-        };
-        let losses = losses(&self.files.cached, remains).into_iter();
-        losses.map(|loss| format!("the crash lost {}{}", loss.what, last_sync(loss.inode))).collect()
+    fn describe(&self, Loss { inode, what, .. }: &Loss) -> String {
+        let last_sync = self.last_syncs.get(inode).map(|time| format!(" (last synced at {})", time.rounded()));
+        format!("the crash lost {what}{}", last_sync.unwrap_or_default())
     }
 }
 
@@ -291,9 +303,14 @@ pub fn recover<N: Node<Stable: HasFolder, Family: Family<Fact: From<LogLine>>>>(
     let Some(remains) = remains else { return };
 
     // The comparison reads all files.
-    let sentences = if cx.is_recorded() { disk.describe(&remains.tree) } else { Vec::new() };
+    let losses = if cx.is_recorded() { losses(&disk.files.cached, &remains.tree) } else { Vec::new() };
+    let sentences = Vec::from_iter(losses.iter().map(|loss| disk.describe(loss)));
     sentences.into_iter().for_each(|sentence| cx.log_as(LogKind::Loss, || sentence));
-    cx.write(Record::Crash(Image(Arc::new(remains.tree))).into());
+
+    let change =
+        |Loss { inode, path, bytes, .. }| FileChange { file: inode.number, path, does: FileEffect::Loses(bytes) };
+    let lost = losses.into_iter().map(change).collect();
+    cx.write(Record::Crash(AfterCrash { image: Image(Arc::new(remains.tree)), lost }).into());
 }
 
 /// Adds the flipped bits to the trace of a start.

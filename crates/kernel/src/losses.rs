@@ -2,13 +2,17 @@
 
 use crate::files::{Content, Inode, PAGE, ROOT, Tree};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// What one file has lost.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Loss {
     pub inode: Inode,
+    pub path: String,
     /// A noun phrase, such as "the creation of log/1".
     pub what: String,
+    /// The bytes that it no longer has.
+    pub bytes: Vec<Range<usize>>,
 }
 
 /// Compares the files before a power failure with those after it. The result is in the order of the paths.
@@ -28,13 +32,25 @@ pub fn losses(before: &Tree, after: &Tree) -> Vec<Loss> {
             (None, None) => Some(format!("the creation of {path}")),
         };
         let survives = name.is_none() || returned(inode).is_some();
-        let data = lost_data(before.content(inode), after.content(inode), path).filter(|_| survives);
+        let (written, left) = (before.content(inode), after.content(inode));
+        let (mut bytes, data) = match survives {
+            true => {
+                let bytes = differences(written, left);
+                let data = lost_data(written, left, &bytes, path);
+                (bytes, data)
+            }
+            false => (Vec::new(), None),
+        };
+        let kept = if survives { left.size() } else { 0 };
+        bytes.extend((kept < written.size()).then(|| kept..written.size()));
+
         let what = name.into_iter().chain(data).reduce(|name, data| format!("{name}, and {data}"));
-        losses.extend(what.map(|what| (path, Loss { inode, what })));
+        losses.extend(what.map(|what| (path, Loss { inode, path: path.clone(), what, bytes })));
     }
 
     for (path, &inode) in new.iter().filter(|(path, inode)| !old.contains_key(*path) && !inodes.contains(inode)) {
-        losses.insert(path, Loss { inode, what: format!("the removal of {path}") });
+        let what = format!("the removal of {path}");
+        losses.insert(path, Loss { inode, path: path.clone(), what, bytes: Vec::new() });
     }
     losses.into_values().collect()
 }
@@ -51,19 +67,27 @@ fn paths(tree: &Tree) -> BTreeMap<String, Inode> {
     paths
 }
 
-fn lost_data(before: &Content, after: &Content, path: &str) -> Option<String> {
+/// Returns the bytes that a file has before and afterwards, but with other values.
+fn differences(before: &Content, after: &Content) -> Vec<Range<usize>> {
     let common = before.size().min(after.size());
     let starts: BTreeSet<usize> = before.pages().chain(after.pages()).map(|(start, _)| start).collect();
 
-    // The first and the last byte that differ, and whether all of those are zeros now.
-    let (mut range, mut are_zeros) = (None, true);
+    let mut ranges: Vec<Range<usize>> = Vec::new();
     for &start in starts.range(..common) {
         let [old, new] = [before, after].map(|content| content.read(start, PAGE.min(common - start)));
-        for offset in (0..old.len()).filter(|offset| old[*offset] != new[*offset]) {
-            range = Some((range.map_or(start + offset, |(first, _)| first), start + offset));
-            are_zeros &= new[offset] == 0;
+        for byte in (0..old.len()).filter(|offset| old[*offset] != new[*offset]).map(|offset| start + offset) {
+            match ranges.last_mut() {
+                Some(last) if last.end == byte => last.end += 1,
+                _ => ranges.push(byte..byte + 1),
+            }
         }
     }
+    ranges
+}
+
+fn lost_data(before: &Content, after: &Content, differences: &[Range<usize>], path: &str) -> Option<String> {
+    let range = differences.first().zip(differences.last()).map(|(first, last)| (first.start, last.end - 1));
+    let are_zeros = differences.iter().all(|it| after.read(it.start, it.len()).iter().all(|byte| *byte == 0));
 
     if range.is_some() && after.pages().all(|(_, bytes)| bytes.iter().all(|byte| *byte == 0)) {
         return Some(format!("all data of {path}, which has {} zeros", after.size()));

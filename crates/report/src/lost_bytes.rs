@@ -19,13 +19,21 @@ const OPERATIONS_OF_NAME_MAX: usize = 2;
 /// The latest suspects are the most likely.
 const DESTRUCTIONS_MAX: usize = 8;
 
-/// A change that has removed or overwritten bytes.
+/// A change that has removed or overwritten bytes, or a write that a power failure has undone.
 pub struct Destruction<'r> {
     /// Its index in the trace.
     pub line: usize,
     change: &'r FileChange,
-    /// The request during which the bytes were written. Without one, they may have held a later copy.
-    request: Option<RequestId>,
+    harm: Harm,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Harm {
+    /// It destroys bytes that were written during the request.
+    Destroys(RequestId),
+    /// It has written bytes during the request, and they were not on the disk when the power failed.
+    IsLost(RequestId),
+    MayDestroyCopy,
 }
 
 /// An operation that has had its answer.
@@ -40,6 +48,7 @@ struct Extent<'r> {
     file: u64,
     path: &'r str,
     bytes: Range<usize>,
+    write: &'r (usize, FileChange),
 }
 
 impl Extent<'_> {
@@ -51,6 +60,9 @@ impl Extent<'_> {
             FileEffect::Resizes(size) => *file == self.file && *size < self.bytes.end,
             FileEffect::Renames => *file != self.file && path == self.path,
             FileEffect::Removes => *file == self.file && path == self.path,
+            FileEffect::Loses(all) => {
+                *file == self.file && all.iter().any(|lost| lost.start < self.bytes.end && self.bytes.start < lost.end)
+            }
         }
     }
 }
@@ -76,11 +88,12 @@ pub fn destructions<'r>(recording: &'r Recording, evidence: &str) -> Vec<Destruc
         for changes in by_node.values() {
             let direct = of_own_bytes(&operation, changes);
             // A compaction destroys those bytes too, but keeps a copy.
-            all.extend(direct.last().and_then(|last| of_later_copy(last.line, changes)));
+            let last = direct.iter().rfind(|it| matches!(it.harm, Harm::Destroys(_)));
+            all.extend(last.and_then(|last| of_later_copy(last.line, changes)));
             all.extend(direct);
         }
     }
-    all.compact_sort_by_key(|it| (it.line, it.request.is_none()));
+    all.compact_sort_by_key(|it| (it.line, it.harm == Harm::MayDestroyCopy));
     all.dedup_by_key(|it| it.line);
     all.drain(..all.len().saturating_sub(DESTRUCTIONS_MAX));
     all
@@ -109,16 +122,22 @@ fn named_operations(lines: &[Line], evidence: &str) -> Vec<Operation> {
 /// Returns, for each file in which a node has stored bytes during an operation, the change that has left none of them.
 fn of_own_bytes<'r>(operation: &Operation, changes: &[&'r (usize, FileChange)]) -> Vec<Destruction<'r>> {
     let (mut extents, mut all) = (Vec::<Extent>::new(), Vec::new());
-    for (line, change) in changes.iter().filter(|(line, _)| *line >= operation.lines.start) {
+    for write @ (line, change) in changes.iter().filter(|(line, _)| *line >= operation.lines.start) {
         let gone = Vec::from_iter(extents.extract_if(.., |extent| extent.is_destroyed_by(change)));
         let is_last = gone.first().is_some_and(|gone| extents.iter().all(|extent| extent.file != gone.file));
 
         match &change.does {
             // The operation replaces what it has stored itself.
             FileEffect::Writes(bytes) if operation.lines.contains(line) => {
-                extents.push(Extent { file: change.file, path: &change.path, bytes: bytes.clone() });
+                extents.push(Extent { file: change.file, path: &change.path, bytes: bytes.clone(), write });
             }
-            _ if is_last => all.push(Destruction { line: *line, change, request: Some(operation.request) }),
+            // The write is to blame, and not a recovery that tidies up after it.
+            FileEffect::Loses(_) => all.extend(gone.first().map(|Extent { write: (line, change), .. }| Destruction {
+                line: *line,
+                change,
+                harm: Harm::IsLost(operation.request),
+            })),
+            _ if is_last => all.push(Destruction { line: *line, change, harm: Harm::Destroys(operation.request) }),
             _ => {}
         }
         if change.does == FileEffect::Renames {
@@ -140,9 +159,10 @@ fn of_later_copy<'r>(after: usize, changes: &[&'r (usize, FileChange)]) -> Optio
             }
             FileEffect::Resizes(new) => *new < std::mem::replace(size, *new),
             FileEffect::Renames | FileEffect::Removes => *size > 0,
+            FileEffect::Loses(_) => false,
         };
         if destroys && *line > after {
-            last = Some(Destruction { line: *line, change, request: None });
+            last = Some(Destruction { line: *line, change, harm: Harm::MayDestroyCopy });
         }
     }
     last
@@ -158,21 +178,23 @@ impl Destruction<'_> {
     pub fn describe(&self, lines: &[Line], calls: &[ObservedCall]) -> String {
         let (Line { time, step, node, .. }, FileChange { path, does, .. }) = (&lines[self.line], self.change);
         let kind = match does {
-            FileEffect::Writes(_) => CallKind::Write,
+            FileEffect::Writes(_) | FileEffect::Loses(_) => CallKind::Write,
             FileEffect::Resizes(_) => CallKind::Resize,
             FileEffect::Renames => CallKind::Rename,
             FileEffect::Removes => CallKind::Remove,
         };
 
-        // An `open` can truncate.
-        let is_its_kind = |call| call == kind || (call, kind) == (CallKind::Create, CallKind::Resize);
         let in_step = calls.iter().filter(|it| (Some(it.node), it.time) == (*node, *time));
-        let own = in_step.filter(|it| it.path.as_ref() == Some(path)).find(|it| is_its_kind(it.place.call));
+        let of_kind = |kind| in_step.clone().find(|it| it.path.as_ref() == Some(path) && it.place.call == kind);
+        // An `open` can truncate.
+        let own = of_kind(kind).or_else(|| of_kind(CallKind::Create).filter(|_| kind == CallKind::Resize));
         let call = own.map_or(format!("{} {path}", kind.word()), |call| call.place.to_string());
 
-        let what = self.request.map_or("may destroy a later copy".to_owned(), |request| {
-            format!("destroys bytes that were written during {request}")
-        });
+        let what = match self.harm {
+            Harm::Destroys(request) => format!("destroys bytes that were written during {request}"),
+            Harm::IsLost(request) => format!("writes bytes during {request} that a power failure finds unsynced"),
+            Harm::MayDestroyCopy => "may destroy a later copy".to_owned(),
+        };
         format!("step {step} on {} {what}: {call}", node.map(|node| node.to_string()).unwrap_or_default())
     }
 }

@@ -141,6 +141,8 @@ pub enum FileEffect {
     Resizes(usize),
     Renames,
     Removes,
+    /// A power failure has taken these bytes.
+    Loses(Vec<Range<usize>>),
 }
 
 /// What a line is that a node adds to the trace.

@@ -42,11 +42,11 @@ pub trait Stable: Default + Clone {
         false
     }
 
-    /// Returns what a record does to a file, so that an explanation can follow the bytes of a lost write.
+    /// Returns what a record does to files, so that an explanation can follow the bytes of a lost write.
     #[doc(hidden)]
-    fn file_change(record: &Self::Record) -> Option<super::external::FileChange> {
+    fn file_changes(record: &Self::Record) -> Vec<super::external::FileChange> {
         let _ = record;
-        None
+        Vec::new()
     }
 
     /// Returns whether a record only describes a page cache. The node then draws its fate at the next start.

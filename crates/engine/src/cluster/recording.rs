@@ -59,10 +59,11 @@ impl Cluster {
     }
 
     #[cold]
-    pub fn record_write(&mut self, id: NodeId, record: &dyn Debug, change: Option<FileChange>, barrier: bool) {
+    pub fn record_write(&mut self, id: NodeId, record: &dyn Debug, changes: Vec<FileChange>, barrier: bool) {
         self.record(id, |recording| {
-            if let Some(change) = change.filter(|_| recording.is_whole()) {
-                recording.file_changes.push((recording.lines.len(), change));
+            if recording.is_whole() {
+                let line = recording.lines.len();
+                recording.file_changes.extend(changes.into_iter().map(|change| (line, change)));
             }
             TraceEvent::Wrote { record: recording.text_of(record), barrier }
         });

@@ -161,7 +161,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         cluster.running = Running::Engine;
         cluster.judge.digest.absorb(u64::from(barrier));
         if cluster.is_recording() {
-            cluster.record_write(id, record, N::Stable::file_change(record), barrier);
+            cluster.record_write(id, record, N::Stable::file_changes(record), barrier);
         }
 
         let Effect::Write { record, .. } = take(effect) else { unreachable!() };

@@ -102,8 +102,8 @@ impl Stable for Disk {
         }
     }
 
-    fn file_change(record: &Record) -> Option<FileChange> {
-        if let Record::Folder(record) = record { disk::Disk::file_change(record) } else { None }
+    fn file_changes(record: &Record) -> Vec<FileChange> {
+        if let Record::Folder(record) = record { disk::Disk::file_changes(record) } else { Vec::new() }
     }
 
     fn is_of_cache(record: &Record) -> bool {
