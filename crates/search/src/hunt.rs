@@ -227,12 +227,14 @@ impl Hunt<'static> {
         tally.failed += 1;
         let index = self.found.iter().position(|found| found.kind().covers(&kind)).unwrap_or(self.found.len());
         if index == self.found.len() {
-            let drawn = strategy.draw(&result.job).into();
+            let coverage = result.coverage.unwrap_or_default();
+            self.strikes.push(coverage.strikes());
+
+            let mutation = coverage.milder.map_or(result.job.mutation, |milder| milder.mutation);
+            let drawn = strategy.draw(&Job { mutation, ..result.job }).into();
             let by_plan = vec![0; self.tallies.len()];
             let FailureKind { reason, cause } = kind;
             self.found.push(Found { seed, after: self.count, drawn, reason, cause, evidence, by_plan });
-
-            self.strikes.push(result.coverage.unwrap_or_default().strikes());
         }
         self.found[index].by_plan[plan] += 1;
     }

@@ -18,6 +18,11 @@ const OF_LOST_WRITES: [&str; 8] = [
     "eventual-counter",
 ];
 
+/// Returns whether two failures can be one lost write.
+pub(super) fn are_losses(one: &Reason, other: &Reason) -> bool {
+    [one, other].iter().all(|reason| OF_LOST_WRITES.contains(&reason.check.as_str()))
+}
+
 /// What a failure of servers needs, as far as a hunt can tell without shrinking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
@@ -99,12 +104,10 @@ impl FailureKind {
 
     /// Returns whether another failure is of this kind, or the same loss as seen by another check.
     pub fn accounts_for(&self, other: &FailureKind) -> bool {
-        let is_loss = |kind: &FailureKind| OF_LOST_WRITES.contains(&kind.reason.check.as_str());
         // Without a restart, these checks report stale reads and the like.
         let is_same_loss = |(own, other): (&Cause, &Cause)| own.fault > Severity::Delay && own.explains(other);
         self.covers(other)
-            || is_loss(self)
-                && is_loss(other)
+            || are_losses(&self.reason, &other.reason)
                 && self.cause.as_ref().zip(other.cause.as_ref()).is_some_and(is_same_loss)
     }
 

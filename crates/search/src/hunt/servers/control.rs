@@ -21,19 +21,18 @@ const DISTANCE: Nanos = Nanos::from_millis(50);
 /// A bug that loses only some writes lets one control pass by luck, so there are several.
 const PACKETS: usize = 4;
 
-/// `passes` runs a job, and returns whether it passes.
+/// Finds the cause of a run that has failed. `milder` is its result from [`with_kills`], if that fails in the same
+/// way. `passes` runs a job, and returns whether it passes.
 pub fn cause_of(
-    job: &Job,
+    (job, milder): (&Job, Option<&Job>),
     (ScenarioFile { faults, nodes, .. }, summary): (&ScenarioFile, &Summary),
     (calls, observed): (&Calls, &Observed),
     passes: impl Fn(&Job) -> bool,
 ) -> Cause {
-    let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0).map(|(it, _)| it);
+    let effective = effective(faults, summary);
 
     // The mildest faults come first. Otherwise a bug that any power failure shows would hide the place of this one.
-    let cuts_power = effective.clone().any(|fault| Severity::of(fault) == Severity::PowerFailure);
-    let milder = with_kills(job, faults).filter(|control| cuts_power && !passes(control));
-    let job = milder.as_ref().unwrap_or(job);
+    let job = milder.unwrap_or(job);
 
     let own = job.prefix().and_then(|prefix| observed.strikes.last().filter(|strike| strike.call.time >= prefix));
     let is_error = own.is_some_and(|strike| strike.action == FailpointAction::Error);
@@ -68,6 +67,10 @@ pub fn cause_of(
     Cause { fault, site: own.filter(|_| needs_place).map(|strike| site_of(&strike.call.place)), restarts_all }
 }
 
+fn effective<'f>(faults: &'f [Fault], summary: &Summary) -> impl Iterator<Item = &'f Fault> + Clone {
+    faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0).map(|(it, _)| it)
+}
+
 fn restarts_all(fault: &Fault, nodes: u32) -> bool {
     match (&fault.kind, fault.target) {
         (Kind::Failpoint(failpoint), _) => failpoint.does == FailpointAction::CrashAll,
@@ -87,9 +90,11 @@ fn site_of(Place { function, call, subject, .. }: &Place) -> String {
     }
 }
 
-/// Replaces each power failure with a kill, unless the run has one that the hunt has not added.
-fn with_kills(job: &Job, all: &[Fault]) -> Option<Job> {
+/// Replaces each power failure with a kill, unless the run has had none, or one that the hunt has not added.
+pub fn with_kills(job: &Job, all: &[Fault], summary: &Summary) -> Option<Job> {
     let is_power_failure = |fault: &&Fault| Severity::of(fault) == Severity::PowerFailure;
+    effective(all, summary).find(is_power_failure)?;
+
     let mut control = job.clone();
     let faults = &mut control.mutation.as_mut()?.faults;
     if all.iter().filter(is_power_failure).count() != faults.iter().filter(is_power_failure).count() {

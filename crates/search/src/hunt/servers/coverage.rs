@@ -4,6 +4,7 @@
 use super::calls::{Calls, Stake};
 use super::corpus::CoverageEntry;
 use super::crash_states::Restarts;
+use super::mutation::Mutation;
 use crate::hunt::cause::Cause;
 use crate::hunt::job::Job;
 use serde::{Deserialize, Serialize};
@@ -30,6 +31,16 @@ pub struct Coverage {
     pub restarts: Restarts,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Cause>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub milder: Option<Box<Milder>>,
+}
+
+/// A run that fails with kills in the place of power failures. The hunt reports it instead, because a power failure
+/// could show another bug once this one is fixed.
+#[derive(Serialize, Deserialize)]
+pub struct Milder {
+    pub mutation: Option<Mutation>,
+    pub injections: Vec<Injection>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -153,10 +164,11 @@ impl Coverage {
         }
     }
 
-    /// Describes each injection. Errors that keep coming at a place share a line.
+    /// Describes each injection of the run that is reported. Errors that keep coming at a place share a line.
     pub fn strikes(&self) -> Vec<String> {
+        let injections = self.milder.as_ref().map_or(&self.injections, |milder| &milder.injections);
         let errors_at = |place| {
-            let all = self.injections.iter().enumerate();
+            let all = injections.iter().enumerate();
             all.filter(move |(_, it)| it.action == FailpointAction::Error && it.place == place).map(|(index, _)| index)
         };
         let line = |(index, it): (usize, &Injection)| match errors_at(it.place).count() {
@@ -165,7 +177,7 @@ impl Coverage {
             }
             _ => Some(it.text.clone()),
         };
-        self.injections.iter().enumerate().filter_map(line).collect()
+        injections.iter().enumerate().filter_map(line).collect()
     }
 
     /// After an error, a server may fail in ways that nobody would call a bug. A failpoint that has missed would strike
@@ -176,7 +188,7 @@ impl Coverage {
     }
 }
 
-fn injection(strike: &Strike) -> Injection {
+pub(super) fn injection(strike: &Strike) -> Injection {
     let text = format!("{} at {}: {}", strike.call.node, strike.call.time.rounded(), strike.describe());
     Injection { place: strike.call.place.id, action: strike.action, text }
 }

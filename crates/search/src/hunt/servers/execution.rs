@@ -1,11 +1,13 @@
 //! Executes a run of servers, and those that check its result or find its cause.
 
 use super::calls::Calls;
+use super::coverage::{Milder, injection};
 use super::{Coverage, Servers, control, crash_states, names};
 use crate::hunt::Hunt;
-use crate::hunt::cause::FailureKind;
-use crate::hunt::job::{Job, RunResult, failure_of};
+use crate::hunt::cause::{FailureKind, are_losses};
+use crate::hunt::job::{Failure, Job, RunResult, failure_of};
 use crate::hunt::strategy::Strategy;
+use crate::shrink::Reason;
 use splitbrain_core::node::{Digest, Purpose, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -29,21 +31,20 @@ impl Servers<'_> {
     pub(super) fn execute(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
         let drawn = &*self.draw(job);
         let mut finished = self.run_once(job, drawn, Start::FromSnapshots);
-        let mut coverage = self.examine(job, drawn, &finished);
+        let (mut coverage, mut failure) = self.examine(job, drawn, &finished);
 
         // A new failure that cannot be repeated from a cold start accuses nobody.
-        let kind =
-            failure_of(drawn, &finished).map(|(reason, _)| FailureKind { reason, cause: coverage.cause.clone() });
+        let kind = failure.clone().map(|(reason, _)| FailureKind { reason, cause: coverage.cause.clone() });
         let is_new = kind.is_some_and(|kind| !hunt.found.iter().any(|found| found.kind().covers(&kind)));
         let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
         if (is_new || is_wary && is_worth_repeating(&finished.summary, &finished.verdict))
             && let Some(cold) = self.differing_cold_run(job, drawn, &finished)
         {
-            coverage = self.examine(job, drawn, &cold);
+            (coverage, failure) = self.examine(job, drawn, &cold);
             finished = cold;
         }
 
-        let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
+        let mut record = job.record(self.plan(job.plan), drawn, failure, finished.summary);
         record.result.coverage = Some(coverage);
         record
     }
@@ -84,8 +85,8 @@ impl Servers<'_> {
     }
 
     /// Returns what a run has reached, and what follows from it without a new seed: the restarts from its crash states,
-    /// or the cause of its failure.
-    fn examine(&self, job: &Job, drawn: &dyn Runnable, finished: &Finished) -> Coverage {
+    /// or the cause of its failure. Also returns the failure to report.
+    fn examine(&self, job: &Job, drawn: &dyn Runnable, finished: &Finished) -> (Coverage, Option<Failure>) {
         let Finished { summary, observations, .. } = finished;
         let seen = (&Calls::of(job, drawn, observations), &observations.places);
         // Branches share their seed, but should not sample the same calls.
@@ -93,7 +94,8 @@ impl Servers<'_> {
         let mut coverage = Coverage::of(job, seen, &self.known, draws);
         coverage.has_missed = has_missed(job, &drawn.scenario().file.faults, summary);
 
-        match failure_of(drawn, finished) {
+        let failure = failure_of(drawn, finished);
+        match &failure {
             None if coverage.allows_injection() && !matches!(summary.ending, Ending::Undecided(_)) => {
                 coverage.restarts = crash_states::try_some(seen, &self.known, &self.cluster, draws);
             }
@@ -104,11 +106,30 @@ impl Servers<'_> {
                     let options = RunOptions { snapshots: self.trusts_snapshots(), ..RunOptions::default() };
                     failure_of(drawn, &drawn.run_with(control.seed, options)).is_none()
                 };
-                coverage.cause = Some(control::cause_of(job, (&drawn.scenario().file, summary), seen, passes));
+                let file = &drawn.scenario().file;
+                let with_kills = control::with_kills(job, &file.faults, summary);
+                let milder = with_kills.as_ref().and_then(|job| self.fails_alike(job, reason));
+
+                let jobs = (job, with_kills.as_ref().filter(|_| milder.is_some()));
+                coverage.cause = Some(control::cause_of(jobs, (file, summary), seen, passes));
+                if let Some((milder, failure)) = milder {
+                    coverage.milder = Some(Box::new(milder));
+                    return (coverage, Some(failure));
+                }
             }
             _ => {}
         }
-        coverage
+        (coverage, failure)
+    }
+
+    /// Runs a job with milder faults. Another failure there would be that of another bug.
+    fn fails_alike(&self, job: &Job, reason: &Reason) -> Option<(Milder, Failure)> {
+        let drawn = &*self.draw(job);
+        let finished = self.run_once(job, drawn, Start::Cold);
+        let failure = failure_of(drawn, &finished).filter(|(own, _)| own == reason || are_losses(own, reason))?;
+
+        let injections = finished.observations.places.strikes.iter().map(injection).collect();
+        Some((Milder { mutation: job.mutation.clone(), injections }, failure))
     }
 }
 
