@@ -62,6 +62,15 @@ pub struct Control {
     pub shared: bool,
 }
 
+/// How far a control has come.
+#[derive(Clone, Copy, Default)]
+struct Count {
+    rate: Rate,
+    /// With those that had no chance to fail.
+    seeds: u64,
+    runs: u64,
+}
+
 /// What the runs of a search have shown.
 #[derive(Default)]
 pub struct Findings {
@@ -177,37 +186,41 @@ impl Stored<'_> {
             aim.time_among(&self.ready.run_with(self.seed, options).observations.places.strikes)
         });
         let anchor = self.control.and_then(|control| control.anchor.clone());
+        let anchor = anchor.filter(|anchor| self.with_anchor(anchor).is_some());
         let mut control = Control { strike, anchor, ..Control::default() };
-        let is_enough =
-            |rate: Rate, runs| rate.failed >= ENOUGH_FAILURES && (rate.seeds >= ENOUGH_SEEDS || runs >= ENOUGH_RUNS);
+        let is_enough = |Count { rate, runs, .. }| {
+            rate.failed >= ENOUGH_FAILURES && (rate.seeds >= ENOUGH_SEEDS || runs >= ENOUGH_RUNS)
+        };
 
         // Only the recorded run is sure to show the window. An anchor makes each seed dearer, so it is the last resort.
         let may_anchor = self.control.is_none() && self.ready.kind().has_places && self.aim().is_none();
+        let mut trial = Count::default();
         if may_anchor || control.anchor.is_some() {
-            let is_trial_over = |rate, runs| is_enough(rate, runs) || runs >= RUNS_BEFORE_ANCHOR;
-            let rate = Stored { control: None, ..*self }.count(None, &is_trial_over, progress)?;
-            let is_weak = rate.failed < ENOUGH_FAILURES;
-            if may_anchor && !is_weak && seeds.is_none() {
-                return Some(Control { rate, ..control });
-            }
-
-            if let Some((anchor, time)) = (may_anchor && is_weak).then(|| self.find_anchor()).flatten() {
-                (control.anchor, control.strike) = (Some(anchor), Some(time));
-            }
-            control.unanchored = control.anchor.is_some().then_some(rate);
+            let is_over = |count| is_enough(count) || count.runs >= RUNS_BEFORE_ANCHOR;
+            trial = Stored { control: None, ..*self }.count(trial, None, &is_over, progress)?;
         }
+        if may_anchor
+            && trial.rate.failed < ENOUGH_FAILURES
+            && let Some((anchor, time)) = self.find_anchor()
+        {
+            (control.anchor, control.strike) = (Some(anchor), Some(time));
+        }
+        control.unanchored = control.anchor.is_some().then_some(trial.rate);
 
-        let rate = Stored { control: Some(&control), ..*self }.count(seeds, &is_enough, progress)?;
+        // Without an anchor, the trial was the beginning of the control.
+        let begun = if control.anchor.is_none() && seeds.is_none() { trial } else { Count::default() };
+        let Count { rate, .. } =
+            Stored { control: Some(&control), ..*self }.count(begun, seeds, &is_enough, progress)?;
         Some(Control { rate, ..control })
     }
 
     /// Repeats the control with today's programs, but without its anchor. Returns `None` after an interrupt.
     pub fn rate(&self, progress: &mut dyn FnMut(u64)) -> Option<Rate> {
-        let is_enough = |rate: Rate, _| {
+        let is_enough = |Count { rate, .. }| {
             rate.failed >= FAILURES_OF_COMPARISON || rate.passed() >= ENOUGH_SEEDS && rate.failed >= ENOUGH_FAILURES
         };
         let control = self.control.filter(|control| control.anchor.is_none());
-        Stored { control, ..*self }.count(None, &is_enough, progress)
+        Some(Stored { control, ..*self }.count(Count::default(), None, &is_enough, progress)?.rate)
     }
 
     /// Returns the scenario of the other seeds, unless it is the stored one.
@@ -220,25 +233,26 @@ impl Stored<'_> {
     /// Counts the other seeds that fail for the stored reason. Another bug of the same check must not raise the rate.
     fn count(
         &self,
+        mut count: Count,
         seeds: Option<u64>,
-        is_enough: &dyn Fn(Rate, u64) -> bool,
+        is_enough: &dyn Fn(Count) -> bool,
         progress: &mut dyn FnMut(u64),
-    ) -> Option<Rate> {
+    ) -> Option<Count> {
         let runs_max = self.ready.kind().replay.runs_of_control;
-        let (mut rate, mut all_runs) = (Rate::default(), 0);
-        let anchored = self.anchored().ok()?;
+        let anchored = self.anchored().expect("`measure` drops an anchor that does not fit");
         let varied = Stored { ready: anchored.as_deref().unwrap_or(self.ready), ..*self };
-        for (runs, count) in varied.other_seeds(seeds.unwrap_or(runs_max), Purpose::Control).zip(1..) {
-            progress(count);
-            all_runs += runs.len() as u64;
-            rate.seeds += u32::from(varied.is_tested_by(&runs));
-            rate.failed += u32::from(runs.iter().any(|run| self.has_its_reason(run)));
 
-            if seeds.is_none() && (is_enough(rate, all_runs) || all_runs >= runs_max) {
-                break;
-            }
+        let mut others = varied.other_seeds(count.seeds..seeds.unwrap_or(runs_max), Purpose::Control);
+        while (seeds.is_some() || !is_enough(count) && count.runs < runs_max)
+            && let Some(runs) = others.next()
+        {
+            count.seeds += 1;
+            count.runs += runs.len() as u64;
+            count.rate.seeds += u32::from(varied.is_tested_by(&runs));
+            count.rate.failed += u32::from(runs.iter().any(|run| self.has_its_reason(run)));
+            progress(count.seeds);
         }
-        (!interrupt::is_set()).then_some(rate)
+        (!interrupt::is_set()).then_some(count)
     }
 
     /// Continues after the run of the stored seed until the check fails: with the moved failpoints, and then with other
@@ -274,7 +288,7 @@ impl Stored<'_> {
 
     fn search_other_seeds(&self, findings: &mut Findings, seeds: Option<u64>, progress: &mut dyn FnMut(u64)) {
         let (budget, needed) = (self.ready.kind().replay, self.hypothesis().seeds_needed());
-        for runs in self.other_seeds(seeds.unwrap_or(budget.seeds_max), Purpose::Search) {
+        for runs in self.other_seeds(0..seeds.unwrap_or(budget.seeds_max), Purpose::Search) {
             findings.seeds += 1;
             findings.tested += u64::from(self.is_tested_by(&runs));
             progress(findings.seeds);

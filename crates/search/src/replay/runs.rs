@@ -12,6 +12,7 @@ use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
 use splitbrain_scenario::{RunOptions, Runnable, ScenarioFile};
+use std::ops::Range;
 
 /// The number of seeds for each thread between two looks at the results, if they are cheap.
 const CHEAP_SEEDS_AT_ONCE: u64 = 8;
@@ -62,19 +63,19 @@ impl Stored<'_> {
         Aim::of(&self.ready.scenario().file, self.struck, self.control.and_then(|control| control.strike))
     }
 
-    /// Runs the seeds after the stored one on all threads, and yields the runs of each in their order.
-    pub(super) fn other_seeds(&self, most: u64, purpose: Purpose) -> impl Iterator<Item = Vec<Run>> {
+    /// Runs some of the seeds after the stored one on all threads, and yields the runs of each in their order.
+    pub(super) fn other_seeds(&self, all: Range<u64>, purpose: Purpose) -> impl Iterator<Item = Vec<Run>> {
         let each = if self.ready.kind().is_cheap_to_repeat { CHEAP_SEEDS_AT_ONCE } else { 1 };
         let size = each * rayon::current_num_threads() as u64;
         let batch = move |first: u64| {
-            let steps = Vec::from_iter(first..most.min(first.saturating_add(size)));
+            let steps = Vec::from_iter(first..all.end.min(first.saturating_add(size)));
             steps
                 .par_iter()
                 .map(|step| self.runs_under_load(self.seed.wrapping_add(step + 1), purpose))
                 .collect::<Vec<_>>()
         };
         // An interrupt may have cut the runs short.
-        (0..most).step_by(size as usize).flat_map(batch).take_while(|_| !interrupt::is_set())
+        (all.start..all.end).step_by(size as usize).flat_map(batch).take_while(|_| !interrupt::is_set())
     }
 
     /// Returns whether a seed has had the chance to show the failure.
