@@ -7,7 +7,6 @@ use super::servers::Project;
 use super::{Ran, folder};
 use serde_json::{Value, json};
 use std::path::PathBuf;
-use std::process::Command;
 
 /// A store that does not sync odd values.
 fn store(name: &str, flags: &str) -> Project {
@@ -63,6 +62,30 @@ fn a_restart_in_a_narrow_window_gets_a_control_that_follows_its_call() {
     project.expect("replay found", 1, r#""function":"rewrite < main""#);
     build("s/^    MUST(ftruncate(ledger, 0));//");
     project.expect("replay found", 0, "fixed, no longer fails");
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn why_blames_an_unsynced_write_and_not_the_recovery_that_tidies_up() {
+    let project = store("tidies", "-DREGRESSION -DTIDIES");
+    let crash = r#"faults=[{"crash":{"at":"2s","for":"1ms","target":"n1","unsynced":"lost"}}]"#;
+    let run = format!("s.json --set {crash} --set run.for=2002ms --set config.reads_first=true");
+
+    let why = project.expect(&format!("trace --why {run}"), 1, "the crash lost the end of log");
+    assert!(why.contains("that a power failure finds unsynced: write log in append"), "{why}");
+    assert!(!why.contains("destroy"), "{why}");
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn a_failure_that_a_kill_can_cause_is_stored_without_its_power_failure() {
+    let project = store("forgets", "");
+    shell(&project, r#"sed -i 's/"a+"/"w+"/' store.c && cc -g -o store store.c"#);
+
+    let report = project.expect("hunt s.json --no-shrink --failures found", 1, "without a power failure is enough");
+    let file = shell(&project, "cat found/*.json");
+    assert!(report.contains(r#"{"kill":"#) && !report.contains(r#"{"crash":"#), "{report}");
+    assert!(file.contains(r#""kill": {"#) && !file.contains(r#""crash": {"#), "{file}");
 }
 
 #[test]
@@ -129,7 +152,7 @@ impl Runner {
     }
 
     fn bash(&self, folder: &str, script: &str, shard: u32) -> Ran {
-        let mut bash = Command::new("bash");
+        let mut bash = crate::as_of_user("bash");
         bash.args(["-ec", script]).current_dir(self.top.join(folder)).env("RUNNER_TEMP", self.top.join("temp"));
         bash.env("PATH", format!("{}/bin:{}", self.top.display(), std::env::var("PATH").unwrap()));
         bash.env("GITHUB_RUN_NUMBER", self.night.to_string()).env("SHARD", shard.to_string());
@@ -151,7 +174,7 @@ impl Runner {
 
 #[test]
 #[ignore = "needs a C compiler, Python, git and namespaces"]
-fn the_workflow_runs_for_four_nights_in_a_repository_of_others() {
+fn the_workflow_runs_for_six_nights_in_a_repository_of_others() {
     let project = store("workflow", "");
     let workflow =
         project.expect("hunt s.json --all --seeds 0..32 --emit github --shards 2", 0, "timeout-minutes: 360");
@@ -179,4 +202,13 @@ fn the_workflow_runs_for_four_nights_in_a_repository_of_others() {
     shell(&project, &format!("cc -g -DREGRESSION -o store store.c && {commit}"));
     let (is_green, report, _) = runner.next_night();
     assert!(!is_green && report.contains("--seeds 96..128") && report.contains("far more frequent"), "{report}");
+
+    // The night after a fix records it, so the bug is not known any more when it returns.
+    shell(&project, &format!("sed 's/value % 2 == 0 && //' store.c >fixed.c && cc -g -o store fixed.c && {commit}"));
+    let (is_green, report, _) = runner.next_night();
+    assert!(is_green && report.contains("fixed, no longer fails"), "{report}");
+
+    shell(&project, &format!("cc -g -o store store.c && {commit}"));
+    let (is_green, report, _) = runner.next_night();
+    assert!(!is_green && report.contains("\nregressed  "), "{report}");
 }

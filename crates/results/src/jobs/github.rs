@@ -40,6 +40,7 @@ struct Parts {
     seeds: String,
     option: &'static str,
     restore: String,
+    fixes: String,
     keep: String,
 }
 
@@ -53,11 +54,11 @@ impl Job {
         let folder = plain_folder("--results", Path::new(&command.results))?;
         let program = quoted(&format!("tool/bin/{}", program_name()));
 
-        let Parts { command, minutes, seeds, option, restore, keep } = match &self.nightly {
+        let Parts { command, minutes, seeds, option, restore, fixes, keep } = match &self.nightly {
             Some(nightly) => self.of_hunt(nightly, &program)?,
             None => {
-                let [seeds, restore, keep] = Default::default();
-                Parts { command: command.clone(), minutes: MINUTES_MAX, seeds, option: "", restore, keep }
+                let [seeds, restore, fixes, keep] = Default::default();
+                Parts { command: command.clone(), minutes: MINUTES_MAX, seeds, option: "", restore, fixes, keep }
             }
         };
 
@@ -82,6 +83,7 @@ impl Job {
             ("SEEDS", &seeds),
             ("TASK", &inert(&format!("{program} {task}"))),
             ("MERGE", &inert(&format!("{program} {}", command.merge()))),
+            ("FIXES", &fixes),
             ("KEEP", &keep),
         ];
         Ok(fill(include_str!("github.yml"), &values))
@@ -122,6 +124,7 @@ impl Job {
             seeds: format!("          first=$(({first} + (GITHUB_RUN_NUMBER - 1) * {count})) count={count}\n"),
             option: r#"--seeds "$first..$((first + count))" "#,
             restore: fill(include_str!("github-restore.yml"), &values),
+            fixes: fill(include_str!("github-fixes.yml"), &values),
             keep: fill(&[pack, include_str!("github-save.yml")].concat(), &values),
         })
     }

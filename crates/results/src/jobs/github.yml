@@ -73,7 +73,7 @@ jobs:
           pattern: shard-*
           merge-multiple: true
           path: %FOLDER%
-%PREPARE%      - run: |
+%PREPARE%%FIXES%      - run: |
           # shellcheck disable=SC1003,SC1112,SC2016,SC2088
           chmod +x tool/bin/* && touch "$RUNNER_TEMP/start" && %MERGE%
       - name: Collect the files that the merge has written
