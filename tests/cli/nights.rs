@@ -149,3 +149,13 @@ fn a_known_broken_limit_does_not_end_the_hunt() {
     expect_in(&here, &format!("{hunt} 0..20"), 1, "new        known/");
     expect_in(&here, &format!("{hunt} 100..120"), 0, "seeds      20 ran");
 }
+
+#[test]
+fn a_damaged_file_gets_a_warning_and_stays() {
+    let (here, file) = first_night("damaged-failure");
+    std::fs::write(&file, "{ \"check\": ").unwrap();
+
+    let report = expect_in(&here, &format!("{HUNT} --allow-known"), 1, "does not count as a known failure");
+    assert!(report.contains("new        known/"), "{report}");
+    assert_eq!(std::fs::read_to_string(file).unwrap(), "{ \"check\": ");
+}

@@ -91,6 +91,9 @@ pub fn text(
         lines.push(String::new());
         lines.extend(failure(candidates, found, strikes, examined.get(index)));
         lines.extend(commands(found, shrunk == Some(index)));
+        if let Some(Some(filed)) = hunt.filed.get(index).filter(|_| hunt.found.len() > 1) {
+            lines.push(format!("  file     {}", filed.path.display()));
+        }
         if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
             lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
         }

@@ -1,14 +1,18 @@
 //! Runs the search of `replay` on the programs that have a failure, to learn how often it finds that.
 
 use crate::shared::open::load;
-use crate::shared::output::warn_once;
-use crate::shared::progress::Progress;
+use crate::shared::output::{say, warn_once};
+use crate::shared::progress::{Progress, deadline};
 use crate::shared::workers::Workers;
+use splitbrain_core::node::Nanos;
 use splitbrain_registry::Entry;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Runnable, Scenario, ScenarioFile};
 use splitbrain_search::replay::{Control, Load, Rate, Stored};
+
+/// A log file gets a line this often. Some CI services end a job that is silent for minutes.
+const LINE_EVERY: Nanos = Nanos::from_secs(30);
 
 /// What the searches of one command share.
 #[derive(Clone, Copy)]
@@ -27,7 +31,16 @@ impl Searcher<'_> {
     /// Runs a search on all threads, and shows its number of seeds after `what`.
     pub fn run<T: Send>(self, what: &str, search: impl FnOnce(&mut dyn FnMut(u64)) -> T + Send) -> T {
         let mut progress = Progress::new(self.quiet);
-        self.pool.install(|| search(&mut |seeds| progress.say(&format!("{what}: {}", count(seeds, "seed")))))
+        let mut is_due = deadline(Some(LINE_EVERY));
+        let mut show = |seeds| {
+            let line = format!("{what}: {}", count(seeds, "seed"));
+            progress.say(&line);
+            if !self.quiet && !progress.is_enabled() && is_due() {
+                say(&format!("searching: {line}"));
+                is_due = deadline(Some(LINE_EVERY));
+            }
+        };
+        self.pool.install(|| search(&mut show))
     }
 
     /// Returns `None` after an interrupt.

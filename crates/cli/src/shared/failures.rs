@@ -4,14 +4,15 @@ use crate::shared::control::Searcher;
 use crate::shared::export::resolved;
 use crate::shared::files::in_folder;
 use crate::shared::open::Opened;
-use crate::shared::output::Failure;
+use crate::shared::output::{Failure, warn_once};
 use crate::shared::provenance::stamped;
 use crate::shared::write::{NewFile, write_files};
 use crate::shared::{executables, host, read};
+use serde_json::Value;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
-use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
+use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::replay::Control;
 use splitbrain_search::shrink::Reason;
@@ -23,8 +24,23 @@ pub(crate) fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {
 }
 
 fn files(folder: &Path) -> impl Iterator<Item = (PathBuf, FailureFile)> {
-    let paths = in_folder(folder).unwrap_or_default().into_iter();
-    paths.filter_map(|path| json_of(&read::text(&path).ok()?).ok().map(|file| (path, file)))
+    in_folder(folder).unwrap_or_default().into_iter().filter_map(|path| match failure_in(&path) {
+        Ok(file) => Some((path, file?)),
+        Err(why) => {
+            warn_once(format!("{}: {why}; it stays as it is, but does not count as a known failure", path.display()));
+            None
+        }
+    })
+}
+
+/// Returns `None` for a scenario. `replay` takes those from the same folder.
+fn failure_in(path: &Path) -> Result<Option<FailureFile>, String> {
+    let text = read::text(path)?;
+    match json_of(&text) {
+        Ok(file) => Ok(Some(file)),
+        Err(_) if json_of::<Value>(&text).is_ok_and(|file| file.get("protocol").is_some()) => Ok(None),
+        Err(error) => Err(format!("this is not a failure file: {}", Problem::in_json(&error))),
+    }
 }
 
 pub(crate) fn kind_of(file: &FailureFile) -> FailureKind {

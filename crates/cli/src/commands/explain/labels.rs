@@ -41,6 +41,7 @@ const LABELS: &[(&str, &str)] = &[
     ("failed", "a failure that a shard has seen, with the number of its seeds"),
     ("fairness", "what `explore` assumes to happen in the end when it checks liveness"),
     ("faults", "each fault: how often it was due, how often it took place, and how often it changed something"),
+    ("file", "the file of a failure in the folder of `--failures`"),
     ("files", "where the copy of a node's files is"),
     ("first run", "the first difference between two runs of one seed, as the first one has it"),
     ("found", "the size of the search: distinct states, all states that steps led to, and the longest path"),
