@@ -39,6 +39,11 @@ const RUNS_BEFORE_ANCHOR: u64 = 32;
 /// The measurement that is compared with it makes up for that small sample.
 const FAILURES_OF_COMPARISON: u32 = 24;
 
+/// A wrong fix can make a frequent bug far rarer than the hypothesis allows for. So a search has at least this many
+/// seeds, unless its runs are so long that it takes this many steps first.
+const THOROUGH_SEEDS: u64 = 200;
+const THOROUGH_STEPS: u64 = 1_000_000;
+
 /// Prepares a scenario, unless it is invalid.
 pub type Load<'a> = &'a (dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>> + Sync);
 
@@ -84,6 +89,8 @@ pub struct Findings {
     pub tested: u64,
     /// The failure, if a run shows it. Otherwise the first failure of another check.
     pub failure: Option<Found>,
+    /// The number of steps in all runs.
+    steps: u64,
     /// The faults that the failure may need, and that have not struck yet: their indexes and headlines.
     idle: Vec<(usize, String)>,
     /// Why no run has tested the check so far.
@@ -113,6 +120,7 @@ impl Findings {
     fn add(&mut self, run: Run, check: &str) -> bool {
         let is_same = run.shows(check);
         self.runs += 1;
+        self.steps += run.steps;
         self.moved += u64::from(run.moved.is_some());
 
         match run.outcome {
@@ -299,7 +307,9 @@ impl Stored<'_> {
             let is_open = findings.failure.is_none() && findings.undecided.is_none() && findings.tested > 0;
             let lacks_seeds = needed.is_some_and(|needed| findings.tested < needed);
             let is_in_reach = needed.is_some_and(|needed| needed <= budget.seeds_max);
-            if seeds.is_none() && findings.seeds >= budget.seeds_min && !(is_open && lacks_seeds && is_in_reach) {
+            let is_cheap = findings.seeds < THOROUGH_SEEDS && findings.steps < THOROUGH_STEPS;
+            let goes_on = is_open && (is_cheap || lacks_seeds && is_in_reach);
+            if seeds.is_none() && findings.seeds >= budget.seeds_min && !goes_on {
                 break;
             }
         }

@@ -28,6 +28,7 @@ pub enum Purpose {
 pub struct Run {
     pub moved: Option<Move>,
     pub outcome: Outcome,
+    pub steps: u64,
 }
 
 pub enum Outcome {
@@ -137,11 +138,8 @@ impl Stored<'_> {
             }
 
             // It lacks the faults that the failure needs, so only a failure of its own would say something.
-            let Run { outcome, .. } = self.judge(&*probe, seed, &finished.summary, None);
-            runs.push(Run {
-                moved: None,
-                outcome: if let Outcome::Failed(_) = outcome { outcome } else { Outcome::Beside },
-            });
+            let own = self.judge(&*probe, seed, &finished.summary, None);
+            runs.push(if let Outcome::Failed(_) = own.outcome { own } else { Run { outcome: Outcome::Beside, ..own } });
         }
 
         if variants.is_empty() {
@@ -191,7 +189,7 @@ impl Stored<'_> {
         } else {
             Outcome::Beside
         };
-        Run { moved, outcome }
+        Run { moved, outcome, steps: run.steps }
     }
 }
 
