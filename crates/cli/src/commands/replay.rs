@@ -99,7 +99,8 @@ impl Replayed {
 
     fn lines(&self, path: &Path) -> Vec<String> {
         let Replayed { state, details, .. } = self;
-        let is_violated = self.answer == Answer::StillFails && self.check.as_deref() != Some("stalled");
+        let is_own = self.answer == Answer::StillFails && *state != "fails differently";
+        let is_violated = is_own && self.check.as_deref() != Some("stalled");
         let verb = if is_violated { " was violated" } else { "" };
         let check = self.check.as_ref().map_or(String::new(), |check| format!(": {check}{verb}"));
         let is_fixed = self.answer == Answer::Fixed && self.check.is_some();
