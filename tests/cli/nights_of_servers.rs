@@ -61,7 +61,26 @@ fn a_restart_in_a_narrow_window_gets_a_control_that_follows_its_call() {
     build("s/requests % 5 == 0/requests % 7 == 0/");
     project.expect("replay found", 1, r#""function":"rewrite < main""#);
     build("s/^    MUST(ftruncate(ledger, 0));//");
-    project.expect("replay found", 0, "fixed, no longer fails");
+    let report = project.expect("replay found", 0, "fixed, no longer fails");
+    assert!(report.contains("200 other seeds"), "its runs are short: {report}");
+}
+
+#[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn a_fix_for_the_one_key_that_a_hunt_has_drawn_is_no_fix() {
+    let project = store("one key", "-DREGRESSION");
+    project.expect("hunt s.json --no-shrink --set workload.keys=1 --failures found", 1, "new        found/");
+
+    let path = std::fs::read_dir(project.0.join("found")).unwrap().next().unwrap().unwrap().path();
+    let mut file: Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
+    assert_eq!(file["control"]["written"]["keys"], 1);
+    file["control"]["written"]["keys"] = json!(4);
+    std::fs::write(path, file.to_string()).unwrap();
+
+    shell(&project, "sed -i 's/value % 2 == 0/key == 1/' store.c && cc -g -o store store.c");
+    let report = project.expect("replay found", 1, "--set workload.keys=4");
+    let repeat = report.split_once("repeat   splitbrain ").unwrap().1.lines().next().unwrap();
+    project.expect(&repeat.replace('\'', ""), 1, "verdict    violated");
 }
 
 #[test]

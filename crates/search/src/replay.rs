@@ -18,6 +18,7 @@ mod rate;
 mod runs;
 
 pub use anchor::Anchor;
+pub use moves::Requests;
 pub use rate::{Hypothesis, NARROWING, PerMillion, Rate};
 
 use crate::shrink::Reason;
@@ -62,6 +63,9 @@ pub struct Control {
     /// The rate without that. An anchor lets so many seeds fail that a rise would not show.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unanchored: Option<Rate>,
+    /// Those of the scenario from which the stored run was drawn.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written: Option<Requests>,
     /// Whether another known bug can have caused some of those failures.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shared: bool,
@@ -195,7 +199,8 @@ impl Stored<'_> {
         });
         let anchor = self.control.and_then(|control| control.anchor.clone());
         let anchor = anchor.filter(|anchor| self.with_anchor(anchor).is_some());
-        let mut control = Control { strike, anchor, ..Control::default() };
+        let written = self.control.and_then(|control| control.written.clone());
+        let mut control = Control { strike, anchor, written, ..Control::default() };
         let is_enough = |Count { rate, runs, .. }| {
             rate.failed >= ENOUGH_FAILURES && (rate.seeds >= ENOUGH_SEEDS || runs >= ENOUGH_RUNS)
         };

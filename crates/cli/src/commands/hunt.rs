@@ -92,7 +92,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     // The same command must find the same seeds again, if it is to resume.
     let may_resume = session.has_folder() && hunted.is_interrupted;
     let stored = coverage.as_ref().filter(|_| !may_resume).map_or(Ok(()), |file| file.add(&mut hunted, seeds));
-    hunted.filed = known.settle(&hunted, opened.entry, Searcher { pool: &pool, quiet });
+    hunted.filed = known.settle(&hunted, &opened, Searcher { pool: &pool, quiet });
     report((&opened, &search), &hunted, args, &pool, quiet)?;
     known.check().and(stored)?;
 

@@ -1,6 +1,6 @@
 //! Runs the search of `replay` on the programs that have a failure, to learn how often it finds that.
 
-use crate::shared::open::load;
+use crate::shared::open::{Opened, load};
 use crate::shared::output::{say, warn_once};
 use crate::shared::progress::{Progress, deadline};
 use crate::shared::workers::Workers;
@@ -9,7 +9,7 @@ use splitbrain_registry::Entry;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Runnable, Scenario, ScenarioFile};
-use splitbrain_search::replay::{Control, Load, Rate, Stored};
+use splitbrain_search::replay::{Control, Load, Rate, Requests, Stored};
 
 /// A log file gets a line this often. Some CI services end a job that is silent for minutes.
 const LINE_EVERY: Nanos = Nanos::from_secs(30);
@@ -41,6 +41,11 @@ impl Searcher<'_> {
             }
         };
         self.pool.install(|| search(&mut show))
+    }
+
+    /// Measures the control of a failure that a scenario has just shown. Returns `None` after an interrupt.
+    pub fn first_control(self, opened: &Opened, file: &FailureFile) -> Option<Control> {
+        Some(Control { written: Requests::of(&*opened.ready), ..self.control(opened.entry, file, None)? })
     }
 
     /// Returns `None` after an interrupt.

@@ -191,7 +191,7 @@ impl Provisional {
         self.paths.iter().for_each(|path| _ = std::fs::remove_file(path));
         let stored = files.iter().flatten().map(|file| store(folder, file)).collect::<Result<Vec<_>, _>>()?;
         for (filed, file) in stored.iter().filter(|(filed, _)| filed.standing == Standing::New) {
-            let control = searcher.control(opened.entry, file, None);
+            let control = searcher.first_control(opened, file);
             write(filed.path.clone(), &FailureFile { control, ..file.clone() })?;
         }
         Ok(stored.iter().map(|(filed, _)| filed.to_string()).collect())

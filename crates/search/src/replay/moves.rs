@@ -1,9 +1,11 @@
 //! Changes of a stored scenario that need no knowledge of its runs.
 
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{CALLED_BY, FailpointAction, Side};
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind};
-use splitbrain_scenario::{ScenarioFile, SyncTime};
+use splitbrain_scenario::{Runnable, ScenarioFile, SyncTime};
+use std::collections::BTreeMap;
 
 /// The number of later calls to which a failpoint moves, in each of its forms.
 const CALLS: u32 = 6;
@@ -24,6 +26,22 @@ pub struct Move {
     pub is_anywhere: bool,
 }
 
+/// What the clients of a scenario ask for. A hunt varies that, and a wrong fix may be right for one key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Requests {
+    keys: u32,
+    mix: BTreeMap<String, u32>,
+}
+
+impl Requests {
+    /// Returns those of a scenario of servers. No other search uses them.
+    pub fn of(ready: &dyn Runnable) -> Option<Requests> {
+        let workload = &ready.scenario().file.workload;
+        ready.kind().has_places.then(|| Requests { keys: workload.keys, mix: workload.mix.clone() })
+    }
+}
+
 fn is_on_any_file(failpoint: &Failpoint) -> bool {
     failpoint.file.as_deref() == Some("*") && failpoint.function.is_none()
 }
@@ -39,15 +57,27 @@ pub fn ending_at_last_fault(file: &ScenarioFile) -> Option<ScenarioFile> {
     file.workload.script.is_none().then_some(file)
 }
 
-/// Returns the scenario with shorter pauses of its clients for two seeds in three, and with slower syncs for one of
-/// them. Requests then overlap more often, also in what a wrong fix has left of a race.
-pub fn crowded(file: &ScenarioFile, seed: u64, timeout: Nanos) -> Option<ScenarioFile> {
-    if seed.is_multiple_of(3) || file.workload.script.is_some() {
+/// Returns the scenario with another load, which depends on the seed: with the requests that the user has `written`,
+/// with shorter pauses of its clients, or with slower syncs too. The last two let requests overlap more often, also in
+/// what a wrong fix has left of a race.
+pub fn with_other_load(
+    file: &ScenarioFile,
+    written: Option<&Requests>,
+    seed: u64,
+    timeout: Nanos,
+) -> Option<ScenarioFile> {
+    if file.workload.script.is_some() {
         return None;
     }
-    let scaled = |Span { min, max }: Span, scale: &dyn Fn(Nanos) -> Nanos| Span::new(scale(min), scale(max));
-
     let mut file = file.clone();
+    if seed.is_multiple_of(3) {
+        let Requests { keys, mix } =
+            written.filter(|it| (it.keys, &it.mix) != (file.workload.keys, &file.workload.mix))?;
+        (file.workload.keys, file.workload.mix) = (*keys, mix.clone());
+        return Some(file);
+    }
+
+    let scaled = |Span { min, max }: Span, scale: &dyn Fn(Nanos) -> Nanos| Span::new(scale(min), scale(max));
     file.workload.think = scaled(file.workload.think, &|time| Nanos(time.0 / CROWDING));
     if seed % 3 == 2 {
         let slower = |time: Nanos| (time * CROWDING).min(Nanos(timeout.0 / 10)).max(time);

@@ -1,7 +1,7 @@
 //! The runs that one seed gets in the search for a stored failure.
 
 use super::aim::{Aim, with_stall};
-use super::moves::{Move, crowded, ending_at_last_fault};
+use super::moves::{Move, ending_at_last_fault, with_other_load};
 use super::{Found, Stored};
 use crate::hunt::Calls;
 use crate::shrink::Reason;
@@ -94,13 +94,14 @@ impl Stored<'_> {
         run.shows(self.check) && self.evidence.is_none_or(|stored| reason(stored) == reason(&found.evidence))
     }
 
-    /// A search repeats most seeds of servers with more load.
+    /// A search repeats the seeds of servers with another load.
     fn runs_under_load(&self, seed: u64, purpose: Purpose) -> Vec<Run> {
         let plain = self.runs_of(seed, purpose);
         let goes_on = purpose == Purpose::Search
             && self.ready.kind().has_places
             && !plain.iter().any(|run| run.shows(self.check));
-        let file = goes_on.then(|| crowded(&self.ready.scenario().file, seed, self.ready.base_timeout())).flatten();
+        let (stored, written) = (&self.ready.scenario().file, self.control.and_then(|it| it.written.as_ref()));
+        let file = goes_on.then(|| with_other_load(stored, written, seed, self.ready.base_timeout())).flatten();
         let Some(ready) = file.and_then(|file| (self.load)(&file)) else { return plain };
 
         let runs = Stored { ready: &*ready, ..*self }.runs_of(seed, Purpose::Control);

@@ -4,6 +4,7 @@ use crate::args::HuntArgs;
 use crate::shared::control::Searcher;
 use crate::shared::failures::{self, kind_of, of_found, of_known, store, write};
 use crate::shared::host::changed_files;
+use crate::shared::open::Opened;
 use crate::shared::output::Failure;
 use splitbrain_registry::Entry;
 use splitbrain_report::failure::FailureFile;
@@ -54,7 +55,7 @@ impl<'a> Known<'a> {
     }
 
     /// Measures the control of each new failure, and the rates of the others. Returns the file of each failure.
-    pub fn settle(&mut self, hunt: &Hunt, entry: &Entry, searcher: Searcher) -> Vec<Option<Filed>> {
+    pub fn settle(&mut self, hunt: &Hunt, opened: &Opened, searcher: Searcher) -> Vec<Option<Filed>> {
         self.record(hunt);
         let stored = std::mem::take(&mut self.stored);
         let paths = Vec::from_iter(stored.iter().map(|it| it.as_ref().map(|(filed, _)| filed.path.clone())));
@@ -70,8 +71,10 @@ impl<'a> Known<'a> {
 
             let mut changed = FailureFile { hunted: file.hunted.or(Some(hunted)), ..file.clone() };
             match filed.standing {
-                Standing::New => changed.control = searcher.control(entry, &file, None),
-                Standing::Ongoing | Standing::Accepted if let Some(rise) = rise(&file, hunted, entry, searcher) => {
+                Standing::New => changed.control = searcher.first_control(opened, &file),
+                Standing::Ongoing | Standing::Accepted
+                    if let Some(rise) = rise(&file, hunted, opened.entry, searcher) =>
+                {
                     (filed.standing, filed.remark) = (Standing::MoreFrequent, Some(rise));
                 }
                 _ => {}

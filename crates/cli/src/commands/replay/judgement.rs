@@ -10,8 +10,17 @@ use splitbrain_scenario::{Finished, Scenario};
 use splitbrain_search::replay::{Findings, Found, Hypothesis, NARROWING, Stored};
 
 /// The keys that a search can change.
-const VARIED: [&str; 7] =
-    ["faults", "run.for", "run.after_faults", "config.boot_seed", "config.reads_from", "workload.think", "disk.sync"];
+const VARIED: [&str; 9] = [
+    "faults",
+    "run.for",
+    "run.after_faults",
+    "config.boot_seed",
+    "config.reads_from",
+    "workload.think",
+    "workload.keys",
+    "workload.mix",
+    "disk.sync",
+];
 
 /// What a failure file knows about its run.
 pub struct Recorded<'a> {
