@@ -37,15 +37,26 @@ impl Stored<'_> {
         let file = &self.ready.scenario().file;
         let struck = file.faults.iter().enumerate().filter(|(index, _)| finished.summary.faults[*index].effective > 0);
         let candidates = struck.rev().flat_map(|(index, fault)| {
-            let in_its_place = failpoints_for(fault, &calls, file.nodes);
+            // Any failpoint could replace a fault that the failure does not need.
+            let mut in_its_place = failpoints_for(fault, &calls, file.nodes);
+            if !in_its_place.is_empty() && self.fails_without(index) {
+                in_its_place.clear();
+            }
             in_its_place.into_iter().map(move |(fault, time)| (Anchor { index, fault }, time))
         });
 
-        candidates.take(TRIES).find(|(anchor, _)| {
-            self.with_anchor(anchor).is_some_and(|ready| {
-                self.has_its_reason(&self.judge(&*ready, self.seed, &ready.run(self.seed, false).summary, None))
-            })
-        })
+        candidates.take(TRIES).find(|(anchor, _)| self.with_anchor(anchor).is_some_and(|ready| self.fails_in(&*ready)))
+    }
+
+    fn fails_without(&self, index: usize) -> bool {
+        let mut file = self.ready.scenario().file.clone();
+        file.faults.remove(index);
+        (self.load)(&file).is_some_and(|ready| self.fails_in(&*ready))
+    }
+
+    /// Returns whether the stored seed fails in the same way in another scenario.
+    fn fails_in(&self, ready: &dyn Runnable) -> bool {
+        self.has_its_reason(&self.judge(ready, self.seed, &ready.run(self.seed, false).summary, None))
     }
 
     pub(super) fn with_anchor(&self, anchor: &Anchor) -> Option<Box<dyn Runnable>> {
