@@ -290,8 +290,11 @@ fn the_report_names_the_check_that_the_hunt_has_left_out() {
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_power_failure_is_not_blamed_if_a_kill_is_enough() {
-    let report = json_of(&ledger("forgets", "forgets-at-start", json!({})), "hunt s.json --no-shrink", 1);
-    assert!(report["failures"][0]["repeat"].to_string().contains("crash"), "{report}");
+    let project = ledger("forgets", "forgets-at-start", json!({}));
+    let report = json_of(&project, "hunt s.json --no-shrink --results stored", 1);
+    // The run that has found it has a power failure.
+    assert!(records(&project).last().unwrap()["result"]["job"].to_string().contains("crash"));
+    assert!(!report["failures"][0]["repeat"].to_string().contains("crash"), "{report}");
     assert_eq!(report["failures"][0]["cause"], json!({ "fault": "kill" }));
 }
 

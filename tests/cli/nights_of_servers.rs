@@ -50,8 +50,12 @@ fn a_restart_in_a_narrow_window_gets_a_control_that_follows_its_call() {
     let changes = json!({
         "config": { "reads_first": true },
         "workload": { "keys": 3, "think": ["50ms", "150ms"], "mix": { "put": 1 } },
-        "run": { "for": "1252ms", "after_faults": "0s" },
-        "faults": [{ "crash": { "at": "1250ms", "for": "1ms", "target": "n1", "unsynced": "any" } }],
+        "run": { "for": "1302ms", "after_faults": "0s" },
+        "faults": [
+            { "crash": { "at": "1250ms", "for": "1ms", "target": "n1", "unsynced": "any" } },
+            // The failure does not need this one.
+            { "kill": { "at": "1300ms", "for": "1ms", "target": "n1" } },
+        ],
     });
     let project = ledger("window", "rewrites-in-place", changes);
     let sweep = "sweep s.json --set disk.sync=10ms --seeds 80..1000 --until-failure --failures found";
@@ -93,18 +97,6 @@ fn why_blames_an_unsynced_write_and_not_the_recovery_that_tidies_up() {
     let why = project.expect(&format!("trace --why {run}"), 1, "the crash lost the end of log");
     assert!(why.contains("that a power failure finds unsynced: write log in append"), "{why}");
     assert!(!why.contains("destroy"), "{why}");
-}
-
-#[test]
-#[ignore = "needs a C compiler, Python and namespaces"]
-fn a_failure_that_a_kill_can_cause_is_stored_without_its_power_failure() {
-    let project = store("forgets", "");
-    shell(&project, r#"sed -i 's/"a+"/"w+"/' store.c && cc -g -o store store.c"#);
-
-    let report = project.expect("hunt s.json --no-shrink --failures found", 1, "without a power failure is enough");
-    let file = shell(&project, "cat found/*.json");
-    assert!(report.contains(r#"{"kill":"#) && !report.contains(r#"{"crash":"#), "{report}");
-    assert!(file.contains(r#""kill": {"#) && !file.contains(r#""crash": {"#), "{file}");
 }
 
 #[test]
@@ -191,22 +183,27 @@ impl Runner {
     }
 }
 
-#[test]
-#[ignore = "needs a C compiler, Python, git and namespaces"]
-fn the_workflow_runs_for_six_nights_in_a_repository_of_others() {
-    let project = store("workflow", "");
+const COMMIT: &str = "git add . && git -c user.name=x -c user.email=x@example.com commit --quiet -m x";
+
+/// Returns a repository with the store, and a runner of its workflow.
+fn repository(name: &str) -> (Project, Runner) {
+    let project = store(name, "");
     let workflow =
         project.expect("hunt s.json --all --seeds 0..32 --emit github --shards 2", 0, "timeout-minutes: 360");
     let workflow = workflow.split("\nwarning: ").next().unwrap().to_owned();
 
-    let tools = Project(folder("servers workflow runner")).with("bin/sudo", "");
+    let tools = Project(folder(&format!("servers {name} runner"))).with("bin/sudo", "");
     let install = format!("mkdir -p tool/bin; ln -s '{}' tool/bin", env!("CARGO_BIN_EXE_splitbrain"));
     let tools = tools.with("bin/cargo", &format!("case \"$*\" in *--git*splitbrain) {install};; *) exit 101;; esac"));
     shell(&tools, &format!("mkdir cache; ln -s '{}' repository", project.0.display()));
-    let commit = "git add . && git -c user.name=x -c user.email=x@example.com commit --quiet -m x";
-    shell(&project, &format!("git init --quiet && {commit}"));
+    shell(&project, &format!("git init --quiet && {COMMIT}"));
+    (project, Runner { top: tools.0, workflow, night: 0 })
+}
 
-    let mut runner = Runner { top: tools.0, workflow, night: 0 };
+#[test]
+#[ignore = "needs a C compiler, Python, git and namespaces"]
+fn the_workflow_runs_for_four_nights_in_a_repository_of_others() {
+    let (project, mut runner) = repository("workflow");
     let (is_installed, advice) = runner.job("build", 0);
     assert!(!is_installed && advice.contains("set the variable SPLITBRAIN_GIT"), "{advice}");
 
@@ -218,16 +215,22 @@ fn the_workflow_runs_for_six_nights_in_a_repository_of_others() {
         assert!(is_green && report.contains(totals) && report.contains("\nongoing    ") && archives == 0, "{report}");
     }
 
-    shell(&project, &format!("cc -g -DREGRESSION -o store store.c && {commit}"));
+    shell(&project, &format!("cc -g -DREGRESSION -o store store.c && {COMMIT}"));
     let (is_green, report, _) = runner.next_night();
     assert!(!is_green && report.contains("--seeds 96..128") && report.contains("far more frequent"), "{report}");
+}
 
-    // The night after a fix records it, so the bug is not known any more when it returns.
-    shell(&project, &format!("sed 's/value % 2 == 0 && //' store.c >fixed.c && cc -g -o store fixed.c && {commit}"));
+#[test]
+#[ignore = "slow, and needs a C compiler, Python, git and namespaces"]
+fn the_workflow_records_a_fix_and_is_red_when_the_bug_returns() {
+    let (project, mut runner) = repository("return");
+    assert!(!runner.next_night().0);
+
+    shell(&project, &format!("sed 's/value % 2 == 0 && //' store.c >fixed.c && cc -g -o store fixed.c && {COMMIT}"));
     let (is_green, report, _) = runner.next_night();
     assert!(is_green && report.contains("fixed, no longer fails"), "{report}");
 
-    shell(&project, &format!("cc -g -o store store.c && {commit}"));
+    shell(&project, &format!("cc -g -o store store.c && {COMMIT}"));
     let (is_green, report, _) = runner.next_night();
     assert!(!is_green && report.contains("\nregressed  "), "{report}");
 }
