@@ -3,7 +3,7 @@
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::process::{Child, Stdio};
+use std::process::{Child, Command, Stdio};
 
 pub struct Served {
     process: Child,
@@ -23,7 +23,10 @@ pub struct Answer {
 
 impl Served {
     pub fn start(arguments: &[&str]) -> Served {
-        let mut process = crate::program().arg("play").args(arguments).stdout(Stdio::piped()).spawn().unwrap();
+        // The benchmark of pages includes this file, so it cannot use `program`.
+        let mut command = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
+        command.current_dir(env!("CARGO_MANIFEST_DIR")).env_remove("LD_LIBRARY_PATH").arg("play").args(arguments);
+        let mut process = command.stdout(Stdio::piped()).spawn().unwrap();
 
         let mut lines = BufReader::new(process.stdout.as_mut().unwrap()).lines();
         let url = lines.find_map(|line| Some(line.ok()?.strip_prefix("open")?.trim().to_owned())).expect("it starts");
