@@ -88,6 +88,20 @@ fn a_fix_for_the_one_key_that_a_hunt_has_drawn_is_no_fix() {
 }
 
 #[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_lost_write_still_fails_if_another_check_reports_it() {
+    let project = ledger("other check", "forgets-at-start", json!({}));
+    project.expect("hunt s.json --no-shrink --failures found", 1, "new        found/");
+
+    let replay_as = |check: &str, answer: &str| {
+        shell(&project, &format!(r#"sed -i 's/^  "check": .*/  "check": "{check}",/' found/*.json"#));
+        project.expect("replay found --search 1", 1, answer);
+    };
+    replay_as("replicas-agree", "still fails");
+    replay_as("values-intact", "fails differently");
+}
+
+#[test]
 #[ignore = "needs a C compiler, Python and namespaces"]
 fn why_blames_an_unsynced_write_and_not_the_recovery_that_tidies_up() {
     let project = store("tidies", "-DREGRESSION -DTIDIES");

@@ -38,7 +38,8 @@ fn the_hunt_finds_it_with_three_nodes() {
 #[ignore = "needs Go, Python and namespaces"]
 fn only_the_right_fix_is_one() {
     let project = store(1);
-    project.expect("hunt s.json --no-shrink --failures found", 1, "new        found/");
+    // In 3 % of its runs, that plan shows the race by luck. Such a control is too weak to confirm a fix.
+    project.expect("hunt s.json --no-shrink --skip-plan default --failures found", 1, "new        found/");
 
     let copied = ("// COPIED", "seen := s.appends");
     let early_check = ("// RENAMED", "s.Lock(); stale := s.appends != seen; s.Unlock(); if stale { return }");

@@ -5,7 +5,7 @@ mod judgement;
 use crate::args::ReplayArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::control::{Searcher, stored};
-use crate::shared::failures::{mark_shared_controls, write};
+use crate::shared::failures::{kind_of, mark_shared_controls, write};
 use crate::shared::files::{in_folder, json_files};
 use crate::shared::host::{self, Differences};
 use crate::shared::open::{Opened, failing_seed, load, playable};
@@ -316,7 +316,7 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>, searc
     };
 
     let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
-    let recorded = Recorded { evidence: &file.evidence, place };
+    let recorded = Recorded { evidence: &file.evidence, place, kind: kind_of(file) };
     let mut replayed = judge(searcher, &stored(file, &*opened.ready, load), &finished, seeds, Some(recorded));
     replayed.accepted.clone_from(&file.accepted);
     if replayed.state == "still fails" && file.fixed.is_some() {

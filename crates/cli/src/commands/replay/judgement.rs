@@ -7,6 +7,7 @@ use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_report::run::{command_on, quoted};
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Finished, Scenario};
+use splitbrain_search::hunt::FailureKind;
 use splitbrain_search::replay::{Findings, Found, Hypothesis, NARROWING, Stored};
 
 /// The keys that a search can change.
@@ -27,6 +28,14 @@ pub struct Recorded<'a> {
     pub evidence: &'a str,
     /// Where the present run parts from it.
     pub place: String,
+    pub kind: FailureKind,
+}
+
+impl Recorded<'_> {
+    /// Returns whether a failure of another check is the same lost write.
+    fn accounts_for(&self, found: &Found) -> bool {
+        self.kind.accounts_for(&FailureKind { reason: found.reason.clone(), ..self.kind.clone() })
+    }
 }
 
 /// Searches around the run of a stored failure, unless it shows that. `seeds` is the value of `--search`.
@@ -47,7 +56,9 @@ pub fn judge(
     let (answer, state, why) = match (&findings.failure, findings.doubt()) {
         (Some(found), _) if found.reason.check != stored.check => {
             let why = format!("{}: {}", found.reason.check, found.evidence);
-            (Answer::StillFails, "fails differently", vec![why, in_run(found, stored)])
+            let is_same_loss = recorded.as_ref().is_some_and(|recorded| recorded.accounts_for(found));
+            let state = if is_same_loss { "still fails" } else { "fails differently" };
+            (Answer::StillFails, state, vec![why, in_run(found, stored)])
         }
         (Some(found), _) => {
             // One check can fail for many reasons.
