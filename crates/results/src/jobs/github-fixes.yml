@@ -6,3 +6,6 @@
           for file in "$folder"/*.json; do
             [[ ! -e "$file" ]] || grep --quiet '^  "fixed":' "$file" || "$program" replay --update "$file" || true
           done
+          if ! git diff --quiet -- "$folder"; then
+            echo "::warning::run 'replay --update' on the committed failures and commit them, or a fix is forgotten"
+          fi
