@@ -53,6 +53,7 @@ mod role;
 mod schema;
 mod shadow;
 mod sorted;
+mod step_env;
 mod time;
 mod traits;
 #[doc(hidden)]
@@ -61,7 +62,7 @@ pub mod workload;
 #[doc(hidden)]
 pub use amount::{BadAmount, scaled, split_amount};
 pub use choices::Choices;
-pub use context::{Context, Effect, StepEnv};
+pub use context::{Context, Effect};
 #[doc(hidden)]
 pub use deprecated::*;
 pub use digest::Digest;
@@ -88,6 +89,7 @@ pub use rng::NodeRng;
 pub use role::NodeRole;
 pub use shadow::DurableShadow;
 pub use sorted::{Entry, SortedMap, SortedSet};
+pub use step_env::StepEnv;
 pub use time::{LONGEST, Nanos, Span};
 #[doc(hidden)]
 pub use time::{YEAR, duration_pattern, parse_duration};
