@@ -39,7 +39,7 @@ fn a_chart_says_if_its_axis_is_not_the_cause_of_its_values() {
     });
     let options = "s.json --vary faults.0.crash.for=200ms,2s --measure moved --seeds 0..3";
     let (_, ran) = ask("idle-axis", &[("s.json", ring)], options);
-    assert!(ran.out.contains("no run depends on the duration") && ran.out.contains("evict_after: 1s"), "{}", ran.out);
+    assert!(ran.out.contains("figure depend on the duration") && ran.out.contains("evict_after: 1s"), "{}", ran.out);
 }
 
 #[test]

@@ -58,7 +58,7 @@ pub mod prelude {
         SortedSet, Span, Stable, Stream, debug_is_display, debug_is_inner, deserialised_from_text, planted_bugs,
         schema_of, serialised_as_text,
     };
-    pub use crate::registry::{entry, explorable_entry, replayed_entry};
+    pub use crate::registry::{actor_entry, entry, explorable_entry, replayed_entry};
     pub use crate::scenario::{Scenario, Simulation, VerdictKind};
     pub use crate::simple::{Actor, Cluster, Cx, FailureKind, Nodes};
     pub use crate::spec::family::{

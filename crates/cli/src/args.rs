@@ -327,12 +327,17 @@ pub(crate) struct NewArgs {
     #[arg(long, value_name = "OPTION", num_args = 0.., allow_hyphen_values = true, conflicts_with = "protocol")]
     pub maelstrom: Option<Vec<String>>,
     /// Write a Rust crate with a small protocol and its tests into this new folder
-    #[arg(long = "crate", value_name = "NAME")]
+    #[arg(long = "crate", value_name = "NAME", group = "code")]
     #[arg(conflicts_with_all = ["protocol", "experiment", "maelstrom", "out", "set", "plan", "Planted"])]
     pub crate_folder: Option<String>,
+    /// Write a protocol in JavaScript into this new file, such as `saga.js`
+    #[arg(long, value_name = "FILE", group = "code")]
+    #[arg(conflicts_with_all = ["protocol", "experiment", "maelstrom", "out", "set", "plan", "Planted"])]
+    pub script: Option<String>,
     /// With `--crate`: copy the source of a built-in protocol, without its planted bugs: `raft`, `paxos`,
-    /// `multi-paxos`, `two-phase-commit`, `hash-ring` or `hash-table`
-    #[arg(long, value_name = "PROTOCOL", requires = "crate_folder")]
+    /// `multi-paxos`, `two-phase-commit`, `hash-ring` or `hash-table`. With `--script`: `saga` (the default),
+    /// `election`, `abd`, `paxos` or `two-phase-commit`
+    #[arg(long, value_name = "PROTOCOL", requires = "code")]
     pub from: Option<String>,
     /// With `--crate`: the splitbrain repository to depend on [default: the one that this program was built from]
     #[arg(long, value_name = "FOLDER", requires = "crate_folder")]

@@ -101,7 +101,7 @@ fn idle_axis(plot: &Experiment, measured: &Measured) -> Option<String> {
     let first = measured.samples.first()?;
     let varies = first.iter().any(|sample| value_of(*sample) != value_of(first[0]));
     let is_idle = varies && measured.samples.iter().all(|samples| samples == first);
-    is_idle.then(|| format!("no run depends on the {}, so these values have another cause", axis.name))
+    is_idle.then(|| format!("in no run does this figure depend on the {}, so it has another cause", axis.name))
 }
 
 /// Names the point at which most runs look safe, although they violate a check.

@@ -61,7 +61,9 @@ fn without_data(plot: &Experiment, measured: &Measured, series: usize) -> Option
 
     let metric = &plot.file.metric;
     let is_empty = of_series().flat_map(|(_, samples)| samples).all(|sample| *sample == Sample::Nothing);
-    is_empty.then(|| format!("no run had anything to measure for “{}”. {}", metric.title(), metric.needs()))
+    let lacks_clients = metric.is_about_clients() && of_series().all(|(point, _)| point.ready.harness().has_no_clients);
+    let why = if lacks_clients { "It needs requests, and these nodes take none" } else { metric.needs() };
+    is_empty.then(|| format!("no run had anything to measure for “{}”. {why}", metric.title()))
 }
 
 fn without_failover(plot: &Experiment, measured: &Measured, series: usize) -> Option<String> {

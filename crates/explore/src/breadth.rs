@@ -185,6 +185,7 @@ impl<'a> Breadth<'a> {
         findings.has_lazy_writes = memory.has_lazy_writes;
         findings.checks_after_start = judge.tally.checks_after_start();
         findings.histories.clone_from(&judge.tally.histories);
+        findings.reached = judge.tally.results.reached().to_vec();
         findings.undecided.clone_from(&judge.tally.undecided);
         if let Some(stop) = stop {
             self.end(&mut findings.report, stop);

@@ -198,7 +198,10 @@ impl<'a> Tally<'a> {
     /// Returns the violation that the oracle has just reported, if any.
     pub fn verdict_of_oracle(&mut self) -> Result<(), Broken> {
         match self.results.violated.take() {
-            Some((place, evidence)) => Err(Broken { invariant: self.search.family.invariants[place].name, evidence }),
+            Some((place, evidence)) => {
+                let own = self.results.take_own_name();
+                Err(Broken { invariant: own.unwrap_or_else(|| self.search.family.invariants[place].name), evidence })
+            }
             None => Ok(()),
         }
     }

@@ -38,9 +38,11 @@
 //! | `path` | writes a counterexample as a schedule |
 
 mod batch;
+mod bounds;
 mod breadth;
 mod canonical;
 mod chunk;
+mod design;
 mod excess;
 mod history;
 mod intern;
@@ -55,6 +57,7 @@ mod pairs;
 mod path;
 mod plan;
 mod report;
+mod requests;
 mod room;
 mod scenario;
 mod seen;
@@ -66,8 +69,10 @@ mod table;
 mod threads;
 mod typed;
 
+pub use bounds::Bounds;
 pub use options::{EVENTUALLY, Findings, Options};
 pub use plan::{Explorable, Messages, Search};
 pub use report::{Ended, Report, Violation};
-pub use scenario::{Exploration, Explored, Limits, explore_scenario_with};
+pub use requests::Clients;
+pub use scenario::{Exploration, Explored, Limits, explore_scenario_of, explore_scenario_with};
 pub use typed::{explore, explore_with};

@@ -57,8 +57,8 @@ pub(super) struct Transition {
     sent: Span,
     /// The sent items as they enter the network: in ascending order, and without duplicates if messages are a set.
     sent_messages: Span,
-    /// The item that leaves the network.
-    pub leaves: Option<u32>,
+    /// The items that leave the network: one, or all copies of a request that arrives only once.
+    pub leaves: Option<Leaving>,
     pub reach: Reach,
     /// Whether the transition uses up a crash, or a loss.
     pub crashes: bool,
@@ -69,6 +69,13 @@ pub(super) struct Transition {
     pub cut: Option<u32>,
     /// The results of the handler's choices.
     pub answers: Box<[u64]>,
+}
+
+/// Items with consecutive numbers.
+#[derive(Clone, Copy)]
+pub(super) struct Leaving {
+    pub first: u32,
+    pub count: u32,
 }
 
 impl Transition {
@@ -311,10 +318,11 @@ impl<'a> Memory<'a> {
         let mut sent: Vec<u32> = stepped.sent.into_iter().map(|item| self.item(item)).collect();
 
         let is_ignored = local == before && observations == NOTHING && sent.is_empty();
-        let leaves = self.leaving(event, is_ignored);
+        let leaves = self.leaving(event, is_ignored).map(|item| self.with_copies(item));
+        let gone = leaves.into_iter().flat_map(|Leaving { first, count }| first..first + count);
         let (crashes, loses) = (matches!(event, Event::Crash) || cut.is_some(), matches!(event, Event::Lose(_)));
         let change = (self.locals.fingerprint(local).wrapping_sub(self.locals.fingerprint(before)))
-            .wrapping_sub(leaves.map_or(0, |item| self.items.fingerprint(item)))
+            .wrapping_sub(gone.fold(0, |sum, item| self.items.fingerprint(item).wrapping_add(sum)))
             .wrapping_sub(if crashes { PER_CRASH } else { 0 })
             .wrapping_sub(if loses { PER_LOSS } else { 0 });
 
@@ -349,6 +357,19 @@ impl<'a> Memory<'a> {
             cut,
             answers: answers.into(),
         });
+    }
+
+    /// Adds the copies of a request that wait at other nodes, if it arrives only once. Requests are the first items,
+    /// and the copies of each follow each other.
+    fn with_copies(&self, item: u32) -> Leaving {
+        let request_of = |item: u32| match self.view(item) {
+            ItemView::Request { request, .. } if self.search.options.requests_arrive_once => Some(request),
+            ItemView::Request { .. } | ItemView::Message { .. } => None,
+        };
+        let Some(request) = request_of(item) else { return Leaving { first: item, count: 1 } };
+
+        let mut copies = (0..self.search.requests as u32).filter(|other| request_of(*other) == Some(request));
+        Leaving { first: copies.next().unwrap_or(item), count: 1 + copies.count() as u32 }
     }
 
     /// Returns the item that an event takes out of the network.

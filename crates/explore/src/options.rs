@@ -1,5 +1,6 @@
 //! The optional kinds of search, and what they find.
 
+use crate::bounds::Bounds;
 use crate::report::Report;
 use splitbrain_core::node::NodeId;
 
@@ -37,6 +38,11 @@ pub struct Options {
     pub skips_ignored: bool,
     /// In the search of a scenario: the nodes at which requests arrive. Empty for all nodes.
     pub requests_at: Vec<NodeId>,
+    /// In the search of a scenario: the requests, such as `put` or `get k1 at n2`. They replace the drawn ones.
+    pub requests: Vec<String>,
+    /// Whether a request arrives at only one of its nodes, because its client never repeats it.
+    #[doc(hidden)]
+    pub requests_arrive_once: bool,
 }
 
 impl Options {
@@ -79,6 +85,18 @@ pub struct Findings {
     pub interchangeable: Vec<Vec<NodeId>>,
     /// With `histories`: the history checks that apply, and how many histories each has checked.
     pub histories: Vec<(&'static str, u64)>,
+    /// What the search has covered.
+    #[doc(hidden)]
+    pub bounds: Bounds,
+    /// The properties of a design that must hold sometimes, and have.
+    #[doc(hidden)]
+    pub reached: Vec<&'static str>,
+    /// Those that must hold eventually, if the search has not checked that.
+    #[doc(hidden)]
+    pub unchecked: Vec<&'static str>,
+    /// Whether the design assumes that messages are on time, which the search does not.
+    #[doc(hidden)]
+    pub assumes_timing: bool,
 }
 
 impl Findings {
@@ -93,6 +111,10 @@ impl Findings {
             waiting: 0,
             interchangeable: Vec::new(),
             histories: Vec::new(),
+            bounds: Bounds::default(),
+            reached: Vec::new(),
+            unchecked: Vec::new(),
+            assumes_timing: false,
         }
     }
 }

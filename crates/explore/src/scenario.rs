@@ -1,14 +1,16 @@
 //! Searches the cluster of a scenario. Uses its configuration and expectations, but not its faults and times.
 
-use crate::{Ended, Explorable, Findings, Messages, Options, Report, Search, explore_with};
-use splitbrain_core::node::{BugCount, ClientId, NodeId, Op, Protocol, Purpose, RequestId, StateConstraint, Stream};
-use splitbrain_core::spec::family::{FamilySpec, Generator};
+use crate::{Clients, Ended, Explorable, Findings, Messages, Options, Report, Search, design, explore_with};
+use splitbrain_core::node::{BugCount, NodeId, Op, Protocol, RequestId, StateConstraint};
+use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_scenario::{
     Expect, Expectations, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, ScenarioFile,
 };
+
+const ALL_STATES: &str = "all states";
 
 /// The options and limits of a search.
 #[derive(Clone, Debug)]
@@ -66,7 +68,24 @@ pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
     options: &Options,
     constraints: &[StateConstraint<N>],
 ) -> Result<Explored, ScenarioError> {
-    let prepared = Prepared::of(ProtocolType::of::<N>(), scenario.for_tests())?;
+    explore_scenario_of(ProtocolType::of::<N>(), scenario, limits, options, constraints)
+}
+
+/// Does the same for a description of `N` that may have a definition.
+///
+/// # Errors
+/// In the same cases.
+pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
+    protocol: &ProtocolType,
+    scenario: Scenario,
+    limits: &Limits,
+    options: &Options,
+    constraints: &[StateConstraint<N>],
+) -> Result<Explored, ScenarioError> {
+    let prepared = Prepared::of(protocol, scenario.for_tests())?;
+    let (config, design) = (prepared.config_of::<N>(), prepared.harness().design);
+    let options = &design.as_ref().map_or_else(|| options.clone(), |design| design::options_for(design, options));
+
     let constraint = find_constraint(constraints, limits.constraint.as_deref());
     let constraint = constraint.map_err(|problem| prepared.scenario().error(vec![problem]))?;
     let file = &prepared.scenario().file;
@@ -81,15 +100,17 @@ pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
         let findings = Findings::of(Report::of_nothing(Ended::Memory));
         return Ok(conclude(findings, constraint.text, file, options, Vec::new()));
     }
-    let requests = catch_panic(|| requests::<N>(limits.requests, file, options)).map_err(|panic| {
+    let clients = Clients::<N> { config, nodes: file.nodes, keys: file.workload.keys, count: limits.requests, options };
+    let requests = catch_panic(|| clients.requests()).map_err(|panic| {
         let (family, panic) = (N::Family::NAME, panic.of_others());
-        let why = format!("the family `{family}` panics as it draws operations: {panic}");
-        prepared.scenario().error(vec![Problem::at("workload", why)])
-    })?;
+        Problem::at("workload", format!("the family `{family}` panics as it draws operations: {panic}"))
+    });
+    let requests = requests.and_then(|requests| requests.map_err(|why| Problem::at("--requests", why)));
+    let requests = requests.map_err(|problem| prepared.scenario().error(vec![problem]))?;
 
-    let search = Search::<N> {
+    let mut search = Search::<N> {
         messages: if limits.bag { Messages::Bag } else { Messages::Set },
-        crashes: limits.crashes,
+        crashes: if design.is_some() && !N::survives_crashes(config) { 0 } else { limits.crashes },
         requests,
         depth: limits.depth.unwrap_or(u32::MAX),
         states: limits.states,
@@ -97,12 +118,21 @@ pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
         limit: constraint.within,
         except: prepared.except.clone(),
         watched: file.expect.watched(),
-        ..Search::new(file.nodes, prepared.config_of::<N>().clone())
+        ..Search::new(file.nodes, config.clone())
     };
-    let findings = explore_with(&search, &Options { holds: file.expect.holds.clone(), ..options.clone() });
-    let is_idle = limits.requests == 0 && !findings.report.checked.is_empty() && findings.checks_after_start == 0;
+    let options = &Options { holds: file.expect.holds.clone(), ..options.clone() };
+    let findings = match &design {
+        Some(design) => {
+            Findings { assumes_timing: design.assumes.timing, ..design::explore(design, &mut search, options) }
+        }
+        None => explore_with(&search, options),
+    };
+    let is_idle = search.requests.is_empty() && !findings.report.checked.is_empty() && findings.checks_after_start == 0;
+    let unreached = design.as_ref().map(|design| design::unreached(design, &prepared.except, &findings));
+    let text = if design.is_some_and(|design| !design.has_constraint) { ALL_STATES } else { constraint.text };
 
-    let mut explored = conclude(findings, constraint.text, file, options, N::bugs(&search.config));
+    let mut explored = conclude(findings, text, file, options, N::bugs(&search.config));
+    explored.exploration.vacuous.extend(unreached.into_iter().flatten());
     if is_idle {
         let why = "no invariant had anything to check after the start: use `--requests 1`";
         explored.exploration.vacuous.insert(0, why.to_owned());
@@ -192,40 +222,10 @@ fn find_constraint<'c, N: Protocol>(
     name: Option<&str>,
 ) -> Result<&'c StateConstraint<N>, Problem> {
     let everything: &'static StateConstraint<N> =
-        &StateConstraint { name: "all", text: "all states", within: |_, _| true };
+        &StateConstraint { name: "all", text: ALL_STATES, within: |_, _| true };
     let Some(name) = name else { return Ok(all.first().unwrap_or(everything)) };
     all.iter().find(|constraint| constraint.name == name).ok_or_else(|| {
         let names: Vec<&str> = all.iter().map(|constraint| constraint.name).collect();
         Problem::at("--constraint", format!("unknown state constraint `{name}`, expected one of {}", names.join(", ")))
     })
-}
-
-fn requests<N: Protocol<Family: FamilySpec>>(
-    count: u32,
-    file: &ScenarioFile,
-    options: &Options,
-) -> Vec<(NodeId, RequestId, Op<N>)> {
-    // A history of a few requests shows something only if they use the same key.
-    let keys = if options.histories { 1 } else { file.workload.keys };
-    let mut generator = <N::Family as FamilySpec>::Generator::new(keys);
-    let is_asked = |node: &NodeId| options.requests_at.is_empty() || options.requests_at.contains(node);
-    let kinds = <N::Family as FamilySpec>::OPERATIONS.len();
-    let mut all = Vec::new();
-    for number in 0..count {
-        let client = ClientId::new(number);
-        let mut draws = Stream::new(0, Purpose::Client, u64::from(number));
-        let op = generator.draw(kind_of_request(number as usize, kinds, options), client, &mut draws);
-        let request = RequestId { client, sequence: 1 };
-        all.extend(NodeId::all(file.nodes).filter(is_asked).map(|node| (node, request, op.clone())));
-    }
-    all
-}
-
-/// Returns the index of a request's type. Writes come first, because a store without writes shows little. In a history,
-/// every other request is of the first type, which reads.
-fn kind_of_request(number: usize, kinds: usize, options: &Options) -> usize {
-    if !options.histories || kinds == 1 {
-        return (number + 1) % kinds;
-    }
-    if number % 2 == 1 { 0 } else { 1 + number / 2 % (kinds - 1) }
 }

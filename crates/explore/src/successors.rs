@@ -1,7 +1,7 @@
 //! Computes the successors of a state from the remembered results of handlers and oracles. This needs only numbers, so
 //! any thread can do it.
 
-use crate::memory::{NOTHING, Reach, Results, Span, Transition};
+use crate::memory::{Leaving, NOTHING, Reach, Results, Span, Transition};
 use crate::pairs::Pairs;
 use crate::states::{CRASHES_LEFT, JUDGEMENT, LOCALS, LOSSES_LEFT, State};
 use crate::symmetry::Symmetry;
@@ -150,9 +150,9 @@ impl Tables<'_> {
         after[LOCALS + transition.node.index()] = transition.local;
 
         let in_flight = LOCALS + self.nodes;
-        if let Some(item) = transition.leaves {
-            let place = after[in_flight..].binary_search(&item).expect("what is delivered is in flight");
-            after.remove(in_flight + place);
+        if let Some(Leaving { first, count }) = transition.leaves {
+            let place = in_flight + after[in_flight..].binary_search(&first).expect("what is delivered is in flight");
+            after.drain(place..place + count as usize);
         }
         for item in self.results.sent_messages(transition) {
             match after[in_flight..].binary_search(item) {

@@ -1,5 +1,6 @@
 //! Connects the search to the types of one protocol.
 
+use crate::bounds::Bounds;
 use crate::breadth::explore_any;
 use crate::history::Calls;
 use crate::intern::{AnyValue, Interner};
@@ -34,7 +35,7 @@ pub fn explore_with<N: Explorable>(search: &Search<N>, options: &Options) -> Fin
     if let Some(conflict) = options.conflict() {
         panic!("{conflict}");
     }
-    explore_any(&AnySearch {
+    let mut findings = explore_any(&AnySearch {
         model: &Typed { search, options },
         family: Outline::of::<N::Family>(),
         nodes: search.nodes,
@@ -48,7 +49,9 @@ pub fn explore_with<N: Explorable>(search: &Search<N>, options: &Options) -> Fin
         watched: &search.watched,
         options,
         history_checks: history_checks(search, options),
-    })
+    });
+    findings.bounds = Bounds::of(search, options);
+    findings
 }
 
 /// Returns the names of the history checks to run.

@@ -99,6 +99,9 @@ impl Cluster {
     pub fn new(entry: Entry, scenario: Scenario, rate: PerSecond, deadline: Nanos) -> Result<Self, ScenarioError> {
         let ready = entry.load(scenario.clone())?;
         let wrong = |key: &str, why: &str| Err(scenario.error(vec![Problem::at(key, why)]));
+        if ready.harness().has_no_clients {
+            return wrong("protocol", "these nodes take no requests, so they have no availability");
+        }
         if !ready.takes_open_load() {
             return wrong(
                 "workload",

@@ -1,7 +1,9 @@
 //! Protocols by name. After this point, the rest of the program handles them without knowing their types.
 
+mod designs;
 mod source;
 
+pub use designs::{ReadScript, defined_entry, interpreter, scenario_text};
 pub use source::{Source, SourceFile};
 use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
 use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
@@ -10,6 +12,7 @@ use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_explore::{Explorable, Explored, Limits, Options, explore_scenario_with};
+use splitbrain_scenario::design::ScriptFile;
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::swarm::{Choices, Swarm};
@@ -106,7 +109,11 @@ pub struct Entry {
     pub explored_size: Option<u32>,
     /// Returns the JSON Schema of the configuration, if it has one.
     pub config_schema: fn() -> Option<serde_json::Value>,
-    protocol: &'static ProtocolType,
+    protocol: ProtocolType,
+    /// The scenario that the name alone stands for, if it has more than the protocol and its nodes.
+    pub usual_scenario: Option<Arc<serde_json::Value>>,
+    /// If the protocol runs scripts: checks one, and returns the scenario that it stands for.
+    pub read_script: Option<ReadScript>,
     /// The exhaustive search, if it supports the protocol.
     pub explore: Option<Explore>,
 }
@@ -134,7 +141,9 @@ pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry {
         feature_signs: N::FEATURE_SIGNS,
         safe_only_in_time: N::SAFE_ONLY_IN_TIME,
         config_schema: N::config_schema,
-        protocol,
+        protocol: protocol.clone(),
+        usual_scenario: None,
+        read_script: None,
         explore: None,
     }
 }
@@ -175,7 +184,8 @@ impl Entry {
         if self.has_name(&scenario.file.protocol) {
             self.name.clone_into(&mut scenario.file.protocol);
         }
-        Ok(Box::new(Prepared::of(self.protocol, scenario)?))
+        self.check_script(&scenario)?;
+        Ok(Box::new(Prepared::of(&self.protocol, scenario)?))
     }
 
     /// Creates a swarm, which runs a different variant of the scenario from each seed.
@@ -219,7 +229,8 @@ impl Entry {
         limits: &Limits,
         options: &Options,
     ) -> Option<Result<Explored, ScenarioError>> {
-        self.explore.as_ref().map(|explore| explore(scenario, limits, options))
+        let explore = self.explore.as_ref()?;
+        Some(self.check_script(&scenario).and_then(|()| explore(scenario, limits, options)))
     }
 
     /// Returns the checks that apply to the protocol, but had nothing to check in any run of a hunt.
@@ -289,13 +300,15 @@ pub fn named<'e>(entries: &'e [Entry], name: &str) -> Option<&'e Entry> {
 /// Returns an error that lists all protocols if the name is unknown.
 pub fn find<'e>(entries: &'e [Entry], scenario: &Scenario) -> Result<&'e Entry, ScenarioError> {
     let name = scenario.file.protocol.as_str();
-    named(entries, name).ok_or_else(|| {
+    let of_script = || interpreter(entries).filter(|_| ScriptFile::is_named_by(name));
+    named(entries, name).or_else(of_script).ok_or_else(|| {
         let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
         let why = match name.to_ascii_lowercase().as_str() {
             "etcd" | "consul" => format!("`{name}` is a product: its model is `raft`, and `servers` runs the real one"),
             "zookeeper" | "chubby" => format!("`{name}` is a product: the nearest model is `lock-service`"),
             "maelstrom" | "maelstrom-log" => "this program was built without that protocol: use `splitbrain`".into(),
             "servers" => "that protocol needs the program `splitbrain` on Linux on x86-64".into(),
+            _ if ScriptFile::is_named_by(name) => designs::NO_INTERPRETER.into(),
             _ => unknown("protocol", name, &names),
         };
         scenario.error(vec![Problem::at("protocol", why)])

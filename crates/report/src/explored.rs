@@ -4,7 +4,9 @@ use crate::table::{count, number};
 use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_scenario::{Expect, Scenario};
-use splitbrain_search::explore::{EVENTUALLY, Ended, Exploration, Explored, Findings, Options, Report, Violation};
+use splitbrain_search::explore::{
+    Bounds, EVENTUALLY, Ended, Exploration, Explored, Findings, Options, Report, Violation,
+};
 
 /// Formats the result: the size of the search, the reason why it ended, and the shortest schedule that leads to a
 /// violation.
@@ -21,7 +23,7 @@ pub fn text_with(scenario: &Scenario, Explored { exploration, findings, .. }: &E
     if !findings.unresolved.is_empty() {
         lines.extend([String::new(), "the wait did not end after this schedule".to_owned()]);
         lines.extend(indented(&findings.unresolved));
-        if !options.fair_restarts && findings.unresolved.iter().any(|line| line.starts_with("crash")) {
+        if !findings.bounds.fair_restarts && findings.unresolved.iter().any(|line| line.starts_with("crash")) {
             lines.push("if the protocol needs its crashed nodes back, use `--fair-restarts`".to_owned());
         }
     }
@@ -71,7 +73,13 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
     // Proposers differ, for example, because their names break ties between ballots.
     const WITH_FEWER_REQUESTS: &str = "nodes without requests may be: try `--requests-at n1`";
 
-    let mut lines = Vec::new();
+    let mut lines = vec![
+        format!("requests   {}", findings.bounds.requests_in_words()),
+        format!("limits     {}", findings.bounds.limits_in_words()),
+    ];
+    if !findings.unchecked.is_empty() && findings.report.violation.is_none() {
+        lines.push(format!("untested   `{}`; `--eventually` tests that", findings.unchecked.join("`, `")));
+    }
     if findings.has_lazy_writes && findings.report.violation.is_none() {
         lines.push("untested   the loss of records that nodes do not wait for; `hunt` tests that".to_owned());
     }
@@ -96,7 +104,7 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
             0 => "messages arrive".to_owned(),
             losses => format!("all messages but {losses} arrive"),
         };
-        let crashed = if options.fair_restarts { "restart" } else { "may stay down" };
+        let crashed = if findings.bounds.fair_restarts { "restart" } else { "may stay down" };
         lines.push(format!("fairness   timers fire, {messages} at nodes that are up, and crashed nodes {crashed}"));
         lines.push(format!("waiting    running nodes wait in {}", count(findings.waiting as u64, "state")));
     }
@@ -153,11 +161,22 @@ pub fn json(scenario: &Scenario, exploration: &Exploration) -> serde_json::Value
 /// Returns the content of [`text_with`] as JSON. Each option adds its own keys.
 pub fn json_with(scenario: &Scenario, explored: &Explored, options: &Options) -> serde_json::Value {
     let (mut json, findings) = (json(scenario, &explored.exploration), &explored.findings);
+    let Bounds { nodes, requests, crashes, crashes_in_steps, duplicates, .. } = &findings.bounds;
+    let requests =
+        Vec::from_iter(requests.iter().map(|request| serde_json::json!({ "op": request.op, "at": request.at })));
+    json["bounds"] = serde_json::json!({
+        "nodes": nodes,
+        "requests": requests,
+        "crashes": crashes,
+        "crashes_in_steps": crashes_in_steps,
+        "duplicates": duplicates,
+        "untested": findings.unchecked,
+    });
     json["lazy_writes"] = findings.has_lazy_writes.into();
     if options.symmetry {
         json["interchangeable"] = serde_json::json!(findings.interchangeable);
     }
-    if options.histories {
+    if options.histories || !findings.histories.is_empty() {
         json["histories"] = findings.histories.iter().copied().collect();
     }
     if options.eventually {

@@ -22,6 +22,7 @@ pub mod failure;
 pub mod hunt;
 pub mod json;
 pub mod junit;
+pub mod link;
 pub mod lost_bytes;
 pub mod measured;
 #[cfg(feature = "charts")]

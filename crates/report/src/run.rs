@@ -131,6 +131,10 @@ pub fn required(entry: &Entry, check: &str) -> Option<String> {
 /// Describes the variant of a scenario that was drawn for a seed, if it was.
 pub(crate) fn drawn(scenario: &Scenario) -> Option<String> {
     let (file, features) = (&scenario.file, scenario.drawn.as_ref()?);
+    // A script has no features, and its clients may use no keys, or not exist.
+    if file.config.contains_key(splitbrain_scenario::design::SCRIPT) {
+        return None;
+    }
     let features = if features.is_empty() { "no optional feature".to_owned() } else { features.join(", ") };
     let clients = count(u64::from(file.workload.clients), "client");
     Some(format!("{features}; {clients}, {}", count(u64::from(file.workload.keys), "key")))

@@ -7,6 +7,7 @@ use crate::correction::Correction;
 use crate::trace;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{NodeId, PlantedBug, SortedMap, SortedSet};
+use splitbrain_engine::observe::fields;
 use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent, kind_of};
 
@@ -91,7 +92,10 @@ impl<'r> Teller<'r> {
             match &self.recording.lines[index].what {
                 TraceEvent::Logged { line } if line.kind == LogKind::Mistake => told.mistakes.push(line.text.clone()),
                 TraceEvent::Logged { line } => told.logs.push(line.to_string()),
-                TraceEvent::Changed { after, .. } if !self.has_words => told.changes.push(after.clone()),
+                TraceEvent::Changed { before, after } => {
+                    let whole = || Vec::from_iter((!self.has_words).then(|| after.clone()));
+                    told.changes.extend(fields::changes(before, after).unwrap_or_else(whole));
+                }
                 TraceEvent::Fact { leads, .. } => {
                     is_elected |= leads.is_some();
                     told.changes.extend(self.effect(index));

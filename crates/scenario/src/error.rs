@@ -183,7 +183,8 @@ pub struct ScenarioError {
 
 impl ScenarioError {
     /// Creates an error for a file that could not be read.
-    pub(crate) fn unread(origin: &str, message: impl Into<String>) -> Self {
+    #[doc(hidden)]
+    pub fn unread(origin: &str, message: impl Into<String>) -> Self {
         ScenarioError { origin: origin.to_owned(), problems: vec![Problem::at("", message)], text: None }
     }
 

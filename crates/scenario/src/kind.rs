@@ -3,6 +3,7 @@
 //! | kind | what a node runs | [`Protocol::IS_EXTERNAL`] | [`Harness::runs_servers`] |
 //! |---|---|---|---|
 //! | model | Rust code that was written for splitbrain | no | no |
+//! | design | a user's actor or script, which has a [`Harness::design`] | no | no |
 //! | program | an external program that reads and writes messages | yes | no |
 //! | server | an unmodified server on a simulated machine | yes | yes |
 //!
@@ -97,11 +98,13 @@ impl NodeKind {
     pub fn of(is_external: bool, harness: &Harness) -> Self {
         // A server is also a program.
         let (is_model, is_program, is_server) = (!is_external, is_external, harness.runs_servers);
+        // A design is also a model. Its properties may count nodes, and its settings are a part of it.
+        let is_design = harness.design.is_some();
         NodeKind {
             is_cheap_to_repeat: is_model,
-            varies_config: is_model,
+            varies_config: is_model && !is_design,
             varies_workload: is_model,
-            has_former_behaviours: is_model,
+            has_former_behaviours: is_model && !is_design,
             streams_trace: is_model,
             needs_programs: is_program,
             has_files: is_program,
@@ -118,10 +121,11 @@ impl NodeKind {
             future_shrinking_runs: if is_model { 150 } else { 12 },
             shrinking_seeds: if is_model { [2, 300] } else { [8, 8] },
             shrinking_alternatives: if is_model { 6 } else { 1 },
-            shrinking_steps: if is_model { 20_000_000 } else { 300_000 },
+            shrinking_steps: if is_model && !is_design { 20_000_000 } else { 300_000 },
             key_for_fewer_steps: (is_program && !is_server).then_some("until_idle"),
             hunt_time: is_server.then_some(Nanos::from_secs(600)),
             scale: match (is_model, is_server) {
+                _ if is_design => &scale::DESIGNS,
                 (true, _) => &scale::MODELS,
                 (false, false) => &scale::PROGRAMS,
                 (false, true) if harness.abilities.runs_commands => &scale::COMMANDS,

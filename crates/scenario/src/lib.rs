@@ -1,6 +1,7 @@
 //! Scenario files, their errors and their expectations. The types come from the engine, so that files, library
 //! users and command-line flags share one configuration.
 
+pub mod design;
 mod error;
 pub mod exercised;
 mod expect;
@@ -70,7 +71,7 @@ pub use short_names::{SHORT_NAMES, protocol_meant};
 pub use syntax::aliases::{full_path, with_usual_keys};
 pub use syntax::fault::{OTHER_VERBS, Sentence};
 pub use syntax::json_of;
-pub use syntax::source::bytes_of;
+pub use syntax::source::{LINK_MARK, bytes_of};
 pub use syntax::values::{count_of_nodes, expand_loss};
 pub use twice::{Difference, Divergence, Twice, is_worth_repeating};
 pub use vacuous::true_at_start;

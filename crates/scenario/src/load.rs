@@ -13,9 +13,10 @@ mod reader;
 mod retype;
 mod strict;
 
+use crate::design::{SCRIPT, ScriptFile, include_script};
 use crate::error::line_and_column;
 use crate::resolve::Unresolved;
-use crate::syntax::source::{STDIN, in_failure_file, text_of};
+use crate::syntax::source::{LINK_MARK, STDIN, in_failure_file, text_of};
 use crate::syntax::{Document, aliases};
 use crate::{Expect, Problem, ScenarioError, ScenarioFile, apply_override};
 use check::check;
@@ -113,10 +114,16 @@ impl Scenario {
             |problem| ScenarioError { origin: origin.to_owned(), problems: vec![problem], text: Some(text.to_owned()) };
         let Document { value, tree, duplicates } = Document::of_scenario(text).map_err(error)?;
 
+        let whole = |mut value: Value| match include_script(&mut value, origin) {
+            Ok(()) => Ok(value),
+            Err(problem) => Err(error(placed(vec![problem], &tree).remove(0))),
+        };
+
         let mut scenario = if overrides.is_empty() {
-            Scenario::of_document(value, origin)
+            Scenario::of_document(whole(value)?, origin)
         } else {
-            let mut scenario = Scenario::of_document(overridden(value.clone(), overrides).map_err(error)?, origin);
+            let changed = whole(overridden(value.clone(), overrides).map_err(error)?)?;
+            let mut scenario = Scenario::of_document(changed, origin);
             scenario.blame_overrides(value, &tree);
             scenario
         };
@@ -186,7 +193,11 @@ impl Scenario {
     /// If the scenario has no text.
     pub fn document(&self) -> Value {
         let written = Document::of_scenario(&self.text).and_then(|read| overridden(read.value, &self.overrides));
-        written.expect("it was read before")
+        let mut document = written.expect("it was read before");
+        if let Some(script) = self.file.config.get(SCRIPT).filter(|_| ScriptFile::is_named_by(&self.file.protocol)) {
+            document["config"][SCRIPT] = script.clone();
+        }
+        document
     }
 
     /// Returns whether a part has an error that the protocol can remove, such as a role as a target.
@@ -249,6 +260,10 @@ impl Scenario {
     /// Returns the line and the column of a key, both starting at 1. Returns `None` if there are overrides, because one
     /// of them may have set the key.
     pub(crate) fn place_of(&self, key: &str) -> Option<(usize, usize)> {
+        if let Some(script) = self.as_script() {
+            let place = script.place_of(key).filter(|_| self.overrides.is_empty())?;
+            return Some(line_and_column(&script.source, place.start));
+        }
         let tree = self.overrides.is_empty().then(|| Document::of_scenario(&self.text).ok()).flatten()?.tree;
         tree.has(key).then(|| line_and_column(&self.text, tree.find(key, false).start))
     }
@@ -268,14 +283,20 @@ impl Scenario {
             let why = format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported");
             problems.push(Problem::at(problems[PROBLEMS_MAX - 1].key.clone(), why));
         }
-        if self.overrides.is_empty()
+        let script = self.as_script();
+        if let Some(script) = &script {
+            for problem in &mut problems {
+                problem.at = script.place_of(&problem.key).filter(|_| self.overrides.is_empty());
+            }
+        } else if self.overrides.is_empty()
             && let Ok(Document { tree, .. }) = Document::of_scenario(&self.text)
         {
             problems = placed(problems, &tree);
         }
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
-        ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }
+        let text = script.map_or_else(|| self.text.clone(), |script| script.source);
+        ScenarioError { origin: self.origin.clone(), problems, text: Some(text) }
     }
 }
 
@@ -300,6 +321,9 @@ fn overridden(mut value: Value, overrides: &[String]) -> Result<Value, Problem> 
 pub fn id_of(path: &Path) -> String {
     if path == Path::new(STDIN) {
         return "stdin".to_owned();
+    }
+    if path.to_string_lossy().contains(LINK_MARK) {
+        return "link".to_owned();
     }
     let parts: Vec<String> = path.with_extension("").iter().map(|part| part.to_string_lossy().into_owned()).collect();
     match parts.iter().rposition(|part| part == "scenarios") {

@@ -50,7 +50,9 @@ impl Vocabulary {
     }
 
     /// Adds what the configuration has chosen.
-    pub fn within(self, harness: &Harness, kind: NodeKind) -> Self {
+    pub fn within(mut self, harness: &Harness, kind: NodeKind) -> Self {
+        let properties = harness.design.iter().flat_map(|design| &design.properties);
+        self.invariants.splice(..0, properties.map(|property| property.name));
         let operations = harness.abilities.operations.map_or(self.operations, |chosen| chosen.mixed);
         Vocabulary { operations, has_own_checks: kind.has_own_checks, ..self }
     }

@@ -150,12 +150,20 @@ pub(crate) fn faults_of(
         (config.survives_crashes() || written.get("crash").is_none())
             && (!harness.abilities.trusts_clocks || written.get("clock").is_none())
     };
+    let allowed = |written: &Value| {
+        let fault = wanted(&written).then(|| fault(written))?;
+        fault.map(|fault| crate::design::within(fault, harness.assumptions())).transpose()
+    };
     let faults: Vec<Result<Fault, String>> = match episodes {
-        Some(episodes) => episodes.draw(family.facts, &|drawn| wanted(&drawn).then(|| fault(drawn).ok())?.map(Ok)),
-        None => plan.faults.iter().filter(wanted).map(fault).collect(),
+        Some(episodes) => episodes.draw(family.facts, &|drawn| allowed(drawn)?.ok().map(Ok)),
+        None => plan.faults.iter().filter_map(allowed).collect(),
     };
     if faults.is_empty() && !plan.faults.is_empty() {
-        let only = if config.survives_crashes() { "faults of clocks" } else { "crashes" };
+        let only = match (&harness.design, config.survives_crashes()) {
+            (Some(_), _) => return Err(unfit("the protocol assumes that none of its faults occurs".to_owned())),
+            (None, true) => "faults of clocks",
+            (None, false) => "crashes",
+        };
         return Err(unfit(format!("it has only {only}, and the configuration rules them out")));
     }
     let skips = protocol.kind().skips_unfit_faults && faults.iter().any(Result::is_ok);

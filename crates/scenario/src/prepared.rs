@@ -28,6 +28,8 @@ pub struct Prepared {
     pub(crate) scenario: Scenario,
     /// The original scenario, without the faults of its plan.
     pub(crate) declared: Scenario,
+    /// That of the configuration would lack the definition of a design.
+    pub(crate) protocol: ProtocolType,
     pub(crate) config: Box<dyn Configured>,
     pub(crate) network: NetworkModel,
     pub(crate) client_zones: Vec<ClientZone>,
@@ -69,8 +71,7 @@ impl Prepared {
         let harness = config.as_deref().and_then(|config| catch_panic(|| config.harness(scenario.file.nodes)).ok());
         let harness = harness.unwrap_or_default();
         let members = scenario.file.nodes - harness.helpers;
-        crate::resolve::workload::add_open_load(&mut scenario, &harness);
-        crate::resolve::workload::choose(&mut scenario, harness.plain_workload);
+        complete_workload(&mut scenario, config.as_deref(), &harness);
         let declared = scenario.clone();
         found.extend(add_plan(&mut scenario, config.as_deref(), members).err());
         // After an error, a key of a rate may be missing only because its value was wrong.
@@ -112,8 +113,8 @@ impl Prepared {
         let mut except = left_out(&file.expect, &vocabulary);
         except.extend(not_promised(&*config, &file.expect).chain(harness.abilities.unused_checks).map(str::to_owned));
         scenario.file.run.after_faults = after_faults;
-        let former = None;
         Ok(Prepared {
+            protocol: protocol.clone(),
             config,
             network,
             client_zones,
@@ -124,7 +125,7 @@ impl Prepared {
             except,
             scenario,
             declared,
-            former,
+            former: None,
         }
         .migrated())
     }
@@ -141,8 +142,7 @@ impl Prepared {
 
     /// Replaces the configuration, and checks the scenario again.
     fn with_config(self, config: Box<dyn Configured>) -> Result<Self, ScenarioError> {
-        let protocol = self.protocol();
-        let mut scenario = self.declared;
+        let (protocol, mut scenario) = (self.protocol, self.declared);
         scenario.file.expect.forget_as_written();
         match config.to_json() {
             Ok(serde_json::Value::Object(written)) => scenario.file.config = written,
@@ -154,11 +154,20 @@ impl Prepared {
         }
         let mut found = Vec::new();
         let config = allowed(config, &scenario.file, &mut found);
-        Self::check(protocol, scenario, config, found)
+        Self::check(&protocol, scenario, config, found)
     }
 
-    pub(crate) fn protocol(&self) -> &'static ProtocolType {
-        self.config.protocol()
+    pub(crate) fn protocol(&self) -> &ProtocolType {
+        &self.protocol
+    }
+}
+
+/// Chooses what the scenario leaves open about its clients.
+fn complete_workload(scenario: &mut Scenario, config: Option<&dyn Configured>, harness: &Harness) {
+    crate::resolve::workload::add_open_load(scenario, harness);
+    crate::resolve::workload::choose(scenario, harness.plain_workload);
+    if let Some(config) = config.filter(|_| harness.design.is_some()) {
+        crate::design::choose_pace(scenario, config.base_timeout(), harness);
     }
 }
 
@@ -269,7 +278,8 @@ fn checked_variants(
 
 fn read_config(protocol: &ProtocolType, file: &ScenarioFile, found: &mut Vec<Problem>) -> Option<Box<dyn Configured>> {
     let before = found.len();
-    let config = section_with("config", serde_json::Value::Object(file.config.clone()), found, protocol.read_config)?;
+    let read = &|written: &_| protocol.read_config(written);
+    let config = section_with("config", serde_json::Value::Object(file.config.clone()), found, read)?;
     for problem in &mut found[before..] {
         if let ProblemKind::UnknownKey(key) = &problem.kind
             && let Some(hint) = crate::resolve::config::roles_apart(key, file, protocol)

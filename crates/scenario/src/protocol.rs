@@ -12,9 +12,11 @@ use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::erased::{AnyOp, Blueprint, Derive, Variants};
 use std::any::Any;
+use std::panic::{AssertUnwindSafe, RefUnwindSafe};
 use std::sync::Arc;
 
 /// The items of [`Protocol`] and of its family that need no configuration.
+#[derive(Clone)]
 pub struct ProtocolType {
     /// The description of the family.
     pub family: &'static Outline,
@@ -37,14 +39,37 @@ pub struct ProtocolType {
     pub(crate) parse_request: fn(&str) -> Result<AnyOp, String>,
     /// Returns the number of earlier writes that a valid operation claims to have seen.
     pub(crate) writes_seen: fn(&str) -> u64,
-    pub(crate) read_config: fn(&Value) -> Result<Box<dyn Configured>, ReadError>,
+    parse_config: fn(&Value) -> Result<Box<dyn Configured>, ReadError>,
+    /// Adds to a configuration what its JSON cannot say.
+    define: Option<Arc<Define>>,
     /// Returns the counts of the planted bugs in the configuration that a run has used.
     pub(crate) bugs_after_run: fn(&dyn Any) -> Vec<BugCount>,
     history_check: fn(usize) -> Option<(&'static Invariant, bool)>,
     measure: fn(usize) -> Option<MeasureInfo>,
 }
 
+type Define = dyn Fn(&mut dyn Any) + Send + Sync + RefUnwindSafe;
+
 impl ProtocolType {
+    /// Describes the protocol `N`, whose configurations `define` completes after they are read.
+    pub fn defined_by<N: Protocol<Family: FamilySpec>>(
+        define: impl Fn(&mut N::Config) + Send + Sync + 'static,
+    ) -> Self {
+        let define = AssertUnwindSafe(define);
+        let define = move |config: &mut dyn Any| {
+            (*define)(&mut config.downcast_mut::<ConfigOf<N>>().expect("the configuration of this protocol").0);
+        };
+        ProtocolType { define: Some(Arc::new(define)), ..Self::of::<N>().clone() }
+    }
+
+    pub(crate) fn read_config(&self, written: &Value) -> Result<Box<dyn Configured>, ReadError> {
+        let mut config = (self.parse_config)(written)?;
+        if let Some(define) = &self.define {
+            define(&mut *config);
+        }
+        Ok(config)
+    }
+
     /// Returns the kind of its nodes in this harness.
     pub(crate) fn kind_in(&self, harness: &Harness) -> NodeKind {
         NodeKind::of(self.is_external, harness)
@@ -57,8 +82,8 @@ impl ProtocolType {
 
     /// Describes the protocol `N`.
     pub const fn of<N: Protocol<Family: FamilySpec>>() -> &'static Self {
-        &const {
-            ProtocolType {
+        const {
+            &ProtocolType {
                 family: Outline::of::<N::Family>(),
                 bugs: N::BUGS,
                 append: N::APPEND,
@@ -84,7 +109,8 @@ impl ProtocolType {
                     N::Family::check_request(&op).map(|()| AnyOp::of::<N::Family>(op))
                 },
                 writes_seen: |text| N::Family::parse_op(text).map_or(0, |op| N::Family::writes_seen(&op)),
-                read_config: |value| Ok(Box::new(ConfigOf::<N>(read(value)?))),
+                parse_config: |value| Ok(Box::new(ConfigOf::<N>(read(value)?))),
+                define: None,
                 bugs_after_run: |config| N::bugs(config.downcast_ref().expect("the configuration of this protocol")),
                 history_check: |place| {
                     N::Family::HISTORY_CHECKS.get(place).map(|check| (&check.invariant, check.guaranteed))

@@ -118,7 +118,7 @@ impl Prepared {
 
     /// Runs from `seed` and returns the steps of the run.
     pub(crate) fn replay(&self, seed: u64) -> Result<Box<dyn Replay + '_>, String> {
-        if self.protocol().safe_only_in_time {
+        if self.protocol().safe_only_in_time || self.config.harness(self.scenario.file.nodes).assumptions().timing {
             return Err(
                 "the protocol is safe only if messages arrive in time, and a schedule delays them freely".into()
             );

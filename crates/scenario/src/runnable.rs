@@ -5,6 +5,7 @@ use crate::run::AnyRun;
 use crate::{
     Divergence, NodeKind, Observations, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict,
 };
+use splitbrain_core::interned::intern;
 use splitbrain_core::node::monitor::Progress;
 use splitbrain_core::node::{Harness, Nanos, Need, NodeRole};
 use splitbrain_core::spec::history::Operation;
@@ -253,7 +254,7 @@ impl Runnable for Prepared {
     }
 
     fn probing_operations(&self) -> &'static [&'static str] {
-        self.protocol().family.probing
+        self.protocol().family.with_workload(&self.harness()).probing
     }
 
     fn repeats_requests(&self) -> bool {
@@ -261,7 +262,16 @@ impl Runnable for Prepared {
     }
 
     fn quorums(&self) -> Vec<Need> {
-        self.config.needs(self.scenario.file.nodes)
+        let needs = self.config.needs(self.scenario.file.nodes);
+        if self.harness().design.is_none() {
+            return needs;
+        }
+        // A design declares none, but the nodes of one role cannot stand in for those of another.
+        let majority = |role: NodeRole| {
+            let nodes = role.nodes?;
+            Some(Need::of(intern(&role.name), nodes.clone(), nodes.len() as u32 / 2 + 1))
+        };
+        self.config.roles(self.scenario.file.nodes).into_iter().filter_map(majority).collect()
     }
 
     fn short_timeout(&self) -> Option<String> {

@@ -174,6 +174,9 @@ impl Swarm {
         let mut scenario = self.scenario.to_json();
         scenario["workload"].as_object_mut()?.remove("once");
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
+        if self.plain.harness().design.is_some() {
+            crate::design::pace_of(self.plain.scenario()).iter().try_for_each(|(key, time)| set(key, time.clone()))?;
+        }
         let scale = self.scale;
         if scale.varies_cluster {
             set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
@@ -182,8 +185,9 @@ impl Swarm {
         set("run.for", json!(pace * draws.pick("length", scale.lengths)))?;
         if !draws.are_ordinary() {
             self.workload(pace, draws, &mut set)?;
-            if self.choices.any_network {
-                network(pace, draws, &mut set)?;
+            let assumes = self.plain.harness().assumptions();
+            if self.choices.any_network && !assumes.timing {
+                network(pace, assumes, draws, &mut set)?;
             }
         }
         // A node that misses messages stays up to date only while the clients are idle. Such runs are also cheap.

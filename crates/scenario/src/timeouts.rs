@@ -17,7 +17,7 @@ impl Prepared {
         let (path, Span { min, .. }) = fixed_timeout(&file.config)?;
 
         // A protocol whose default is a single time has other means to break a tie.
-        let defaults = (self.protocol().read_config)(&json!({})).ok()?.to_json().ok()?;
+        let defaults = self.protocol().read_config(&json!({})).ok()?.to_json().ok()?;
         let usual: Span = read(path.split('.').fold(&defaults, |section, key| &section[key])).ok()?;
         (usual.min < usual.max).then(|| {
             format!(

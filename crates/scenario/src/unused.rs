@@ -26,7 +26,7 @@ impl Prepared {
             }
 
             let Some(without) = without(&written, key) else { continue };
-            let by_default = (self.protocol().read_config)(&without).ok().and_then(|config| config.to_json().ok());
+            let by_default = self.protocol().read_config(&without).ok().and_then(|config| config.to_json().ok());
             if by_default != resolved {
                 warnings.push(self.without_effect(&format!("config.{key}"), why));
             }

@@ -107,7 +107,8 @@ impl Found<'_> {
         let mut written = self.values[before].0.clone();
         merge(&mut written, change);
 
-        let (known, read) = (self.problems.len(), self.configs[0].protocol().read_config);
+        let (known, protocol) = (self.problems.len(), self.configs[0].protocol());
+        let read = &|written: &_| protocol.read_config(written);
         let config = section_with(key, Value::Object(written.clone()), self.problems, read);
         let config = config.filter(|_| self.problems.len() == known)?;
         let resolved = config.to_json().ok()?;

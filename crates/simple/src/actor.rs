@@ -1,11 +1,12 @@
 //! The trait that a user implements, and the context of its handlers.
 
-use crate::host::{Host, TimerName, Wire};
+use crate::host::{Host, Saved, TimerName, Wire};
 use crate::properties::{is_raised, raise};
+use crate::requests::Answer;
 use splitbrain_core::node::{Context, Nanos, NodeId, NodeRng, Outcome, RequestId, Span};
 use splitbrain_families::store::{Op, Reply};
 use std::any::{Any, type_name};
-use std::fmt::Debug;
+use std::fmt::{Debug, Display};
 use std::hash::Hash;
 use std::rc::Rc;
 
@@ -35,14 +36,27 @@ pub trait Actor: Clone + Debug + Eq + Hash + 'static {
         let _ = cx;
         panic!("{request} asks for `{op}`, but the actor does not implement `on_request`");
     }
+
+    /// Handles one of the [actor's own requests](crate::Cluster::own_requests). No other request of the run has its
+    /// `number`. End it with [`Cx::answer`] or [`Cx::refuse`], in this step or in a later one.
+    fn on_own_request(&mut self, request: RequestId, name: &'static str, number: u64, cx: &mut Cx<Self>) {
+        let _ = cx;
+        panic!("{request} asks for `{name} {number}`, but the actor does not implement `on_own_request`");
+    }
 }
 
 /// Everything that a handler of an [`Actor`] can see and do. The actions happen in order after the handler returns.
 pub struct Cx<'c, 'a, A: Actor> {
     pub(crate) inner: &'c mut Context<'a, Host<A>>,
+    /// Why the handler has failed, if it cannot panic.
+    pub(crate) failure: Option<String>,
 }
 
-impl<'a, A: Actor> Cx<'_, 'a, A> {
+impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
+    pub(crate) fn new(inner: &'c mut Context<'a, Host<A>>) -> Self {
+        Cx { inner, failure: None }
+    }
+
     /// Returns the id of this node.
     pub fn id(&self) -> NodeId {
         self.inner.id()
@@ -56,6 +70,23 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
     /// Iterates over all other nodes in ascending order.
     pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<A> {
         self.inner.peers()
+    }
+
+    /// Returns the [role](crate::Cluster::role) of this node, or `None` if the cluster has no roles.
+    pub fn role(&self) -> Option<&'static str> {
+        self.inner.config().rules.shape.role_of(self.id())
+    }
+
+    /// Iterates over the nodes that have a role, in ascending order.
+    ///
+    /// # Panics
+    /// Panics if the cluster has no such role.
+    #[track_caller]
+    pub fn nodes_of(&self, role: &str) -> impl Iterator<Item = NodeId> + use<A> {
+        match self.inner.config().rules.shape.nodes_of(role, self.nodes()) {
+            Ok(nodes) => nodes,
+            Err(why) => panic!("{why}"),
+        }
     }
 
     /// Sends a message. The network may lose, delay, duplicate or reorder it.
@@ -98,7 +129,7 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
     /// Writes a copy of the node to its disk. Later messages and replies leave only when the copy is durable.
     #[track_caller]
     pub fn save(&mut self, node: &A) {
-        self.inner.write(Rc::new(node.clone()));
+        self.inner.write(Saved(Rc::new(node.clone())));
     }
 
     /// Returns the latest copy of [`Cx::save`]. After a crash, this is the latest one that had become durable.
@@ -113,7 +144,19 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
         if let Reply::Value(_) = reply {
             raise(&self.inner.config().rules.seen.read);
         }
-        self.inner.reply(request, Outcome::Done(reply));
+        self.inner.reply(request, Outcome::Done(Answer::Store(reply)));
+    }
+
+    /// Completes one of the actor's own requests. It counts as served, and traces show the result.
+    #[track_caller]
+    pub fn answer(&mut self, request: RequestId, result: impl Display) {
+        self.inner.reply(request, Outcome::Done(Answer::Own(result.to_string().into())));
+    }
+
+    /// Tells a client that its request has no effect, and never will. It counts as not served.
+    #[track_caller]
+    pub fn refuse(&mut self, request: RequestId) {
+        self.inner.reply(request, Outcome::Refused("the node refuses it"));
     }
 
     /// Tells a client to ask another node. This node must not execute the request.
@@ -160,5 +203,18 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
     /// Adds a line to the steps of a failure. Calls `text` only if they are recorded.
     pub fn log(&mut self, text: impl FnOnce() -> String) {
         self.inner.log(text);
+    }
+}
+
+/// What an interpreter needs in addition.
+#[doc(hidden)]
+impl<A: Actor> Cx<'_, '_, A> {
+    /// Ends the run as a panic would, which a browser cannot catch. The text follows the name of the node.
+    pub fn fail(&mut self, why: String) {
+        self.failure = Some(why);
+    }
+
+    pub fn now_unread(&self) -> Nanos {
+        self.inner.now_unread()
     }
 }

@@ -1,12 +1,15 @@
 //! The builder of a test.
 
 use crate::exhaustive::explore;
-use crate::host::{Config, Host};
+use crate::host::Host;
 use crate::properties::{Check, Condition, Focus, Kind, Property, Rules, Seen};
 use crate::seeded::{self, Method};
 use crate::setup::{Setup, Subject};
+use crate::shape::Role;
 use crate::{Actor, Failure, Nodes, Passed};
 use serde_json::json;
+use splitbrain_core::interned::intern;
+use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_scenario::{Prepared, ProtocolType, Runnable, Scenario, ScenarioError};
 use std::any::{Any, type_name};
@@ -25,7 +28,7 @@ pub struct Cluster<A> {
     /// The closure of each property in `setup`.
     conditions: Vec<Condition<Nodes<A>>>,
     settings: Option<Arc<dyn Any + Send + Sync>>,
-    constraint: Option<Condition<A>>,
+    pub(crate) constraint: Option<Condition<A>>,
 }
 
 /// The cluster and its properties.
@@ -38,13 +41,13 @@ impl<A: Actor> Cluster<A> {
 
     /// Requires a condition when all nodes have started, and then after every change of a node, a crash included.
     pub fn always(self, name: &str, holds: impl Fn(&Nodes<A>) -> bool + Send + Sync + 'static) -> Self {
-        self.property(Kind::Always, name, Arc::new(holds))
+        self.property(Kind::Always, name, Arc::new(move |nodes| Ok(holds(nodes))))
     }
 
     /// Requires a condition at least once in the whole test, at a moment when all nodes are up. Otherwise the test
     /// fails as vacuous.
     pub fn sometimes(self, name: &str, holds: impl Fn(&Nodes<A>) -> bool + Send + Sync + 'static) -> Self {
-        self.property(Kind::Sometimes, name, Arc::new(holds))
+        self.property(Kind::Sometimes, name, Arc::new(move |nodes| Ok(holds(nodes))))
     }
 
     /// Requires a condition at some moment after the faults of each run have healed, within the
@@ -53,11 +56,12 @@ impl<A: Actor> Cluster<A> {
     /// In the exhaustive search, the cluster must not come to rest or run in a cycle while the condition stays false.
     /// Timers expire and crashed nodes restart in the end, and all messages but [a few](Cluster::max_losses) arrive.
     pub fn eventually(self, name: &str, holds: impl Fn(&Nodes<A>) -> bool + Send + Sync + 'static) -> Self {
-        self.property(Kind::Eventually, name, Arc::new(holds))
+        self.property(Kind::Eventually, name, Arc::new(move |nodes| Ok(holds(nodes))))
     }
 
-    fn property(mut self, kind: Kind, name: &str, holds: Condition<Nodes<A>>) -> Self {
-        self.setup.properties.push(Property { kind, name: name.to_owned() });
+    #[doc(hidden)]
+    pub fn property(mut self, kind: Kind, name: &str, holds: Condition<Nodes<A>>) -> Self {
+        self.setup.properties.push(Property { kind, name: intern(name) });
         self.conditions.push(holds);
         self
     }
@@ -68,8 +72,30 @@ impl<A: Actor> Cluster<A> {
     /// In the exhaustive search, at least two clients make one request each, for the same key and at any node. The
     /// first one puts, the second one gets, and so on.
     pub fn key_value_clients(mut self, clients: u32) -> Self {
-        self.setup.traits.has_clients = true;
+        self.setup.shape.has_store = true;
         self.set("workload.clients", &clients.to_string())
+    }
+
+    /// Adds clients that make requests with these names through [`Actor::on_own_request`]. Each client must complete
+    /// one after the faults. Their answers decide the availability.
+    ///
+    /// In the exhaustive search, each request is made once.
+    pub fn own_requests(mut self, names: &[&'static str]) -> Self {
+        self.setup.shape.own_requests.extend(names);
+        self
+    }
+
+    /// Gives the next nodes a role, beginning with n1. Faults can use its name as their target. If a scenario has
+    /// another number of nodes, the last role grows or shrinks.
+    pub fn role(mut self, name: &'static str, nodes: u32) -> Self {
+        self.setup.shape.roles.push(Role { name, nodes });
+        self
+    }
+
+    /// Lets clients ask the nodes with this role. Without any such role, they ask all nodes.
+    pub fn clients_at(mut self, role: &'static str) -> Self {
+        self.setup.shape.asked.push(role);
+        self
     }
 
     /// Gives the nodes a value, which they read with [`Cx::settings`](crate::Cx::settings).
@@ -80,13 +106,26 @@ impl<A: Actor> Cluster<A> {
 
     /// Leaves out all crashes, for a protocol that is not meant to survive them.
     pub fn no_crashes(mut self) -> Self {
-        self.setup.traits.has_crashes = false;
+        self.setup.shape.has_crashes = false;
         self
     }
 
     /// Leaves out all crashes, partitions, losses and duplicates. Messages can still overtake each other.
-    pub fn no_faults(self) -> Self {
+    pub fn no_faults(mut self) -> Self {
+        self.setup.assumes.no_loss = true;
         self.no_crashes().plan("calm").loss(0.0).duplication(0.0).max_losses(0)
+    }
+
+    #[doc(hidden)]
+    pub fn warning(mut self, warning: String) -> Self {
+        self.setup.shape.warnings.push(warning);
+        self
+    }
+
+    #[doc(hidden)]
+    pub fn assuming(mut self, assumes: Assumptions) -> Self {
+        self.setup.assumes = assumes;
+        self
     }
 }
 
@@ -113,6 +152,7 @@ impl<A: Actor> Cluster<A> {
     /// Sets the probability that the network delivers a message twice. With 0, neither does the exhaustive search.
     pub fn duplication(mut self, probability: f64) -> Self {
         self.setup.bounds.at_most_once = probability == 0.0;
+        self.setup.assumes.no_duplicates = probability == 0.0;
         self.set("network.duplication", &probability.to_string())
     }
 
@@ -128,20 +168,20 @@ impl<A: Actor> Cluster<A> {
 
     /// Sets the time after the faults within which `eventually` must hold. The default is 10 s.
     pub fn time_limit(mut self, limit: Nanos) -> Self {
-        self.setup.traits.time_limit = limit;
+        self.setup.shape.time_limit = limit;
         self
     }
 
     /// Sets the time to which plans scale their faults. Use the main timeout of the protocol. The default is 100 ms.
     pub fn base_timeout(mut self, timeout: Nanos) -> Self {
-        self.setup.traits.base_timeout = timeout;
+        self.setup.shape.base_timeout = timeout;
         self
     }
 
     /// Declares that the protocol is safe only if messages and timers are on time, as with leases. Hunts and shrinking
     /// then keep the network as it is, and shrinking removes faults but no single steps.
     pub fn relies_on_timing(mut self) -> Self {
-        self.setup.relies_on_timing = true;
+        self.setup.assumes.timing = true;
         self
     }
 
@@ -155,6 +195,13 @@ impl<A: Actor> Cluster<A> {
 
 /// The options of the exhaustive search.
 impl<A: Actor> Cluster<A> {
+    /// Chooses the requests, each of a client of its own: `["put", "get", "get at n2"]`. A request without a node may
+    /// arrive at any.
+    pub fn requests(mut self, requests: &[&str]) -> Self {
+        self.setup.bounds.requests = requests.iter().map(|request| (*request).to_owned()).collect();
+        self
+    }
+
     /// Sets the number of crashes in the whole cluster. The default is 1.
     pub fn max_crashes(mut self, crashes: u32) -> Self {
         self.setup.bounds.crashes = crashes;
@@ -177,8 +224,13 @@ impl<A: Actor> Cluster<A> {
 
     /// Continues only from states in which every node meets a condition, such as `node.term <= 2`. This makes the
     /// search finite. A pass then covers only these states.
-    pub fn constraint(mut self, within: impl Fn(&A) -> bool + Send + Sync + 'static) -> Self {
-        self.constraint = Some(Arc::new(within));
+    pub fn constraint(self, within: impl Fn(&A) -> bool + Send + Sync + 'static) -> Self {
+        self.fallible_constraint(Arc::new(move |node| Ok(within(node))))
+    }
+
+    #[doc(hidden)]
+    pub fn fallible_constraint(mut self, within: Condition<A>) -> Self {
+        self.constraint = Some(within);
         self
     }
 
@@ -265,22 +317,22 @@ impl<A: Actor> Cluster<A> {
         let seen = Seen::new(self.conditions.len());
         let (cluster, noted) = (self.clone(), seen.clone());
         let prepare = move |scenario: Scenario, focus: Focus| -> Result<Box<dyn Runnable>, ScenarioError> {
-            let prepared = Prepared::of(ProtocolType::of::<Host<A>>(), scenario)?;
-            Ok(Box::new(prepared.with_config_of::<Host<A>>(cluster.config(focus, &noted))?))
+            let rules = Arc::new(cluster.rules(focus, &noted));
+            let protocol = ProtocolType::defined_by::<Host<A>>(move |config| config.rules = rules.clone());
+            Ok(Box::new(Prepared::of(&protocol, scenario)?))
         };
         Subject { setup: self.setup.clone(), seen, prepare: Arc::new(prepare) }
     }
 
-    pub(crate) fn config(&self, focus: Focus, seen: &Arc<Seen>) -> Config<A> {
+    pub(crate) fn rules(&self, focus: Focus, seen: &Arc<Seen>) -> Rules<A> {
         let mut checks = Vec::new();
         for (place, property) in self.setup.properties.iter().enumerate() {
             if focus(property) {
-                checks.push(Check { place, property: property.clone(), holds: self.conditions[place].clone() });
+                checks.push(Check { place, property: *property, holds: self.conditions[place].clone() });
             }
         }
         let (settings, constraint) = (self.settings.clone(), self.constraint.clone());
-        let rules = Rules { checks, settings, constraint, seen: seen.clone() };
-        Config { traits: self.setup.traits, rules: Arc::new(rules) }
+        Rules { shape: self.setup.shape.clone(), checks, settings, constraint, seen: seen.clone() }
     }
 }
 

@@ -1,91 +1,132 @@
 //! The exhaustive search of a cluster of actors.
 
-use crate::host::Host;
+use crate::host::{Config, Host, Written};
 use crate::properties::{Focus, Kind, Property, is_raised, raise};
-use crate::setup::{Bounds, Subject, invalid};
+use crate::requests::Request;
+use crate::setup::{Bounds, Setup, Subject, invalid};
 use crate::show::{Shown, show};
 use crate::shrink::violated;
 use crate::{Actor, Cluster, Failure, FailureKind, Passed};
-use splitbrain_core::node::{ClientId, NodeId, RequestId};
-use splitbrain_families::store::{Element, Key, Op};
-use splitbrain_search::explore::{Ended, Findings, Messages, Options, Report, Search, Violation, explore_with};
+use splitbrain_core::interned::intern;
+use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_search::explore::{
+    self, Clients, Ended, Findings, Messages, Options, Report, Search, Violation, explore_with,
+};
+use std::sync::Arc;
+
+/// A request at one of the nodes at which it may arrive.
+type Arrival = (NodeId, RequestId, Request);
 
 pub(crate) fn explore<A: Actor>(cluster: &Cluster<A>) -> Result<Passed, Box<Failure>> {
     let subject = cluster.subject();
-    let setup = &subject.setup;
-    let clients = subject.checked()?.scenario().file.workload.clients;
+    let (setup, clients) = (&subject.setup, subject.checked()?.scenario().file.workload.clients);
     let Bounds { crashes, at_most_once, states, steps, memory, .. } = setup.bounds;
+    let config = |focus: Focus| {
+        let rules = Arc::new(cluster.rules(focus, &subject.seen));
+        Config { written: Written::default(), rules, design: None, mistake: None }
+    };
+
+    let mut options = Options::default();
+    (options.histories, options.requests) = (true, requests(setup, clients));
+    let clients =
+        Clients::<Host<A>> { config: &config(&|_| true), nodes: setup.nodes, keys: 1, count: 0, options: &options };
+    let arrivals =
+        clients.requests().map_err(|why| Failure::because(FailureKind::Invalid, format!("`requests`: {why}")))?;
+
+    let search = |focus: Focus, arrivals: &[Arrival]| Search::<Host<A>> {
+        messages: if at_most_once { Messages::Bag } else { Messages::Set },
+        crashes: if setup.shape.has_crashes { crashes } else { 0 },
+        requests: arrivals.to_vec(),
+        // The initial state has depth 1.
+        depth: steps.saturating_add(1),
+        states,
+        memory,
+        limit: |host, _| host.is_within,
+        ..Search::new(setup.nodes, config(focus))
+    };
+    raise(&subject.seen.is_searching);
+    let passed =
+        search_all(&subject, &arrivals, &|focus, arrivals, options| explore_with(&search(focus, arrivals), options))?;
+
+    let bounds = explore::Bounds::of(&search(&|_| true, &arrivals), &safety(setup));
+    Ok(Passed { bounds: intern(&in_words(&bounds, setup, cluster.constraint.is_some())), ..passed })
+}
+
+/// Returns the chosen requests. Otherwise puts and gets alternate, and each of the actor's own requests is made once.
+fn requests(Setup { bounds, shape, .. }: &Setup, clients: u32) -> Vec<String> {
+    if !bounds.requests.is_empty() {
+        return bounds.requests.clone();
+    }
 
     // A single client would only write.
-    let clients = if setup.traits.has_clients { clients.max(2) } else { 0 };
-    raise(&subject.seen.is_searching);
-    search_all(&subject, clients, &|focus, asked, options| {
-        let search = Search::<Host<A>> {
-            messages: if at_most_once { Messages::Bag } else { Messages::Set },
-            crashes: if setup.traits.has_crashes { crashes } else { 0 },
-            requests: requests(asked),
-            // The initial state has depth 1.
-            depth: steps.saturating_add(1),
-            states,
-            memory,
-            limit: |host, _| host.is_within,
-            ..Search::new(setup.nodes, cluster.config(focus, &subject.seen))
+    let of_store = (1..=clients.max(2)).filter(|_| shape.has_store);
+    let of_store =
+        of_store.map(|number| if number % 2 == 1 { format!("put k1 {number}") } else { "get k1".to_owned() });
+    of_store.chain(shape.own_requests.iter().map(|name| (*name).to_owned())).collect()
+}
+
+fn in_words(bounds: &explore::Bounds, setup: &Setup, has_constraint: bool) -> String {
+    let mut limits = bounds.limits_in_words();
+    if setup.properties.iter().any(|property| property.kind == Kind::Eventually) {
+        limits += &format!("; `eventually` allows {} of them to be lost", setup.bounds.losses);
+    }
+    if has_constraint {
+        limits += "; only states within the `constraint`";
+    }
+    format!("\nrequests   {}\nlimits     {limits}", bounds.requests_in_words())
+}
+
+/// Returns every way in which the clients can choose their nodes.
+fn choices_of_nodes(arrivals: &[Arrival]) -> impl Iterator<Item = Vec<Arrival>> {
+    let by_request: Vec<&[Arrival]> = arrivals.chunk_by(|one, next| one.1 == next.1).collect();
+    let count = by_request.iter().fold(1_usize, |count, copies| count.saturating_mul(copies.len()));
+
+    (0..count).map(move |mut number| {
+        let choose = |copies: &&[Arrival]| {
+            let place = number % copies.len();
+            number /= copies.len();
+            copies[place]
         };
-        explore_with(&search, options)
+        by_request.iter().map(choose).collect()
     })
 }
 
-/// Returns one request per client, at the node that it asks. Puts and gets of one key alternate.
-fn requests(asked: &[u32]) -> Vec<(NodeId, RequestId, Op)> {
-    let mut requests = Vec::new();
-    for (node, number) in asked.iter().zip(0..) {
-        let op = if number % 2 == 0 { Op::Put(Key(0), Element(u64::from(number) + 1)) } else { Op::Get(Key(0)) };
-        requests.push((NodeId::new(*node), RequestId { client: ClientId::new(number), sequence: 1 }, op));
-    }
-    requests
+/// A search for some of the properties.
+type Searcher<'s> = &'s dyn Fn(Focus, &[Arrival], &Options) -> Findings;
+
+fn safety(setup: &Setup) -> Options {
+    let mut options = Options::default();
+    (options.crashes_in_steps, options.requests_arrive_once) = (true, true);
+    (options.histories, options.symmetry) = (setup.shape.has_store, setup.bounds.symmetry);
+    options
 }
 
-/// Moves on to the next way in which the clients can choose their nodes. Returns false after the last one.
-fn ask_others(asked: &mut [u32], nodes: u32) -> bool {
-    for node in asked {
-        *node = (*node + 1) % nodes;
-        if *node > 0 {
-            return true;
-        }
-    }
-    false
-}
-
-/// A search for some of the properties, with the node that each client asks.
-type Searcher<'s> = &'s dyn Fn(Focus, &[u32], &Options) -> Findings;
-
-/// Searches once for `always`, `sometimes` and the history, and then once for each `eventually`. The clients never
-/// repeat a request, so each choice of their nodes has its own searches.
-fn search_all(subject: &Subject, clients: u32, search: Searcher) -> Result<Passed, Box<Failure>> {
-    let setup = &subject.setup;
-    let (mut safety, mut liveness) = (Options::default(), Options::default());
-    (safety.crashes_in_steps, safety.histories, safety.symmetry) = (true, clients > 0, setup.bounds.symmetry);
-    (liveness.crashes_in_steps, liveness.eventually, liveness.fair_restarts) = (true, true, true);
+/// Searches once for `always`, `sometimes` and the history, and then once for each `eventually`.
+fn search_all(subject: &Subject, arrivals: &[Arrival], search: Searcher) -> Result<Passed, Box<Failure>> {
+    let (setup, safety) = (&subject.setup, safety(&subject.setup));
+    let mut liveness = safety.clone();
+    (liveness.histories, liveness.symmetry, liveness.eventually, liveness.fair_restarts) = (false, false, true, true);
     liveness.losses = setup.bounds.losses;
 
-    // After a limit, another search may still find a failure, which says more.
-    let (mut passed, mut limit) = (Passed::default(), None);
-    let mut asked = vec![0; clients as usize];
-    loop {
-        let findings = search(&|property| property.kind != Kind::Eventually, &asked, &safety);
-        limit = limit.or(verdict(subject, &findings)?);
+    // With one search for each choice of nodes, larger spaces fit into the limits. A test that lists its requests looks
+    // for a certain failure, and a single search finds that before any choice has used up the limits.
+    let searches: Box<dyn Iterator<Item = Vec<Arrival>>> = match setup.bounds.requests.is_empty() {
+        true => Box::new(choices_of_nodes(arrivals)),
+        false => Box::new([arrivals.to_vec()].into_iter()),
+    };
+
+    let mut passed = Passed::default();
+    for arrivals in searches {
+        let findings = search(&|property| property.kind != Kind::Eventually, &arrivals, &safety);
+        let mut limit = verdict(subject, &findings)?;
         passed.steps += findings.report.generated;
         passed.states += findings.report.distinct as u64;
 
+        // After a limit, another search may still find a failure, which says more.
         for Property { name, .. } in setup.properties.iter().filter(|property| property.kind == Kind::Eventually) {
-            limit = limit.or(verdict(subject, &search(&|property| property.name == *name, &asked, &liveness))?);
+            limit = limit.or(verdict(subject, &search(&|property| property.name == *name, &arrivals, &liveness))?);
         }
-        if limit.is_some() || !ask_others(&mut asked, setup.nodes) {
-            break;
-        }
-    }
-    if let Some(limit) = limit {
-        return Err(limit);
+        limit.map_or(Ok(()), Err)?;
     }
 
     subject.require_substance()?;

@@ -1,13 +1,20 @@
 //! The [`Node`] that runs an actor, and reports each of its changes to the oracle.
 
+use crate::entry::Mistake;
 use crate::family::{Actors, Copied, Ignored, Source};
+use crate::nodes::STATE_MAX;
 use crate::properties::Rules;
+use crate::requests::{OPERATIONS_KEY, Request};
+use crate::view::{View, shortened};
 use crate::{Actor, Cx};
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+use splitbrain_core::node::actor::Design;
 use splitbrain_core::node::{
-    Context, Delays, Harness, Nanos, Node, NodeId, NotDurable, PlantedBug, Protocol, RequestId, Requires, Stable,
+    Context, Delays, Harness, Nanos, Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, RequestId, Requires,
+    Stable, StateConstraint,
 };
-use splitbrain_families::store::Op;
+use splitbrain_scenario::design::ScriptFile;
 use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -16,34 +23,46 @@ use std::sync::Arc;
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Host<A> {
     actor: Rc<A>,
+    role: Option<&'static str>,
     /// Whether the actor meets the state constraint. The search takes only a function, which cannot reach a closure.
     pub(crate) is_within: bool,
 }
 
-/// The part of the configuration that a scenario contains.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+/// The part of the configuration that a scenario contains. Only scripts have any.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Traits {
-    pub base_timeout: Nanos,
-    pub time_limit: Nanos,
-    pub has_clients: bool,
-    pub has_crashes: bool,
+pub struct Written {
+    /// The script.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub script: Option<ScriptFile>,
+    /// All other keys, which replace the settings of the script.
+    #[serde(flatten)]
+    pub settings: Map<String, Value>,
 }
 
-impl Default for Traits {
-    fn default() -> Self {
-        let (base_timeout, time_limit) = (Nanos::from_millis(100), Nanos::from_secs(10));
-        Traits { base_timeout, time_limit, has_clients: false, has_crashes: true }
-    }
-}
-
-/// The configuration of a host.
+/// The configuration of a host. A definition completes it after it is read.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(bound = "", transparent)]
 pub struct Config<A> {
-    pub(crate) traits: Traits,
+    pub(crate) written: Written,
     #[serde(skip)]
     pub(crate) rules: Arc<Rules<A>>,
+    /// `None` in a test, which chooses its faults itself.
+    #[serde(skip)]
+    pub(crate) design: Option<Design>,
+    /// The reason why there is no definition.
+    #[serde(skip)]
+    pub(crate) mistake: Option<Mistake>,
+}
+
+/// A copy of the actor on its way to the disk.
+#[derive(Clone, Hash)]
+pub struct Saved<A>(pub(crate) Rc<A>);
+
+impl<A: fmt::Debug> fmt::Debug for Saved<A> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&shortened(&self.0, STATE_MAX))
+    }
 }
 
 /// The latest copy of the actor that was saved.
@@ -57,8 +76,8 @@ impl<A> Default for Disk<A> {
 }
 
 impl<A: Actor> Stable for Disk<A> {
-    type Record = Rc<A>;
-    fn apply(&mut self, copy: Rc<A>) {
+    type Record = Saved<A>;
+    fn apply(&mut self, Saved(copy): Saved<A>) {
         self.0 = Some(copy);
     }
 }
@@ -87,17 +106,33 @@ impl<M: fmt::Debug> fmt::Debug for Wire<M> {
 }
 
 impl<A: Actor> Host<A> {
-    fn new(actor: A, from: Source<A>, cx: &mut Context<Self>) -> Self {
-        let is_within = cx.config().rules.constraint.as_ref().is_none_or(|constraint| constraint(&actor));
+    fn new(actor: A, mut from: Source<A>, cx: &mut Context<Self>) -> Self {
+        let rules = &cx.config().rules;
+        // Only a run has surroundings, and it needs no constraint.
+        let constraint = rules.constraint.as_ref().filter(|_| cx.surroundings().is_none());
+        let is_within = constraint.map_or(Ok(true), |constraint| constraint(&actor)).unwrap_or_else(|why| {
+            from = Source::Failure(why.into());
+            true
+        });
+
         let actor = Rc::new(actor);
         cx.snapshot(Copied { actor: actor.clone(), from });
-        Host { actor, is_within }
+        Host { actor, role: rules.shape.role_of(cx.id()), is_within }
+    }
+
+    /// Keeps the actor of a step that has failed, and reports the failure.
+    fn failed(actor: Rc<A>, why: String, cx: &mut Context<Self>) -> Self {
+        cx.snapshot(Copied { actor: actor.clone(), from: Source::Failure(why.into()) });
+        Host { actor, role: cx.config().rules.shape.role_of(cx.id()), is_within: true }
     }
 
     fn handle(&mut self, cx: &mut Context<Self>, handler: impl FnOnce(&mut A, &mut Cx<A>)) {
-        let mut actor = A::clone(&self.actor);
-        handler(&mut actor, &mut Cx { inner: cx });
-        if actor != *self.actor {
+        let (mut actor, mut own) = (A::clone(&self.actor), Cx::new(cx));
+        handler(&mut actor, &mut own);
+
+        if let Some(why) = own.failure {
+            *self = Host::failed(self.actor.clone(), why, cx);
+        } else if actor != *self.actor {
             cx.config().rules.seen.note_change();
             *self = Host::new(actor, Source::Memory, cx);
         }
@@ -110,11 +145,15 @@ impl<A: Actor> Node for Host<A> {
     type Stable = Disk<A>;
     type Message = Wire<A::Message>;
     type Timer = TimerName;
-    type View = String;
+    type View = View;
 
     fn start(cx: &mut Context<Self>) -> Self {
-        let actor = A::start(&mut Cx { inner: cx });
-        Host::new(actor, Source::Start(Ignored(cx.config().rules.clone())), cx)
+        let mut own = Cx::new(cx);
+        let actor = A::start(&mut own);
+        match own.failure {
+            Some(why) => Host::failed(Rc::new(actor), why, cx),
+            None => Host::new(actor, Source::Start(Ignored(cx.config().rules.clone())), cx),
+        }
     }
 
     fn on_message(&mut self, from: NodeId, Wire(message): Self::Message, cx: &mut Context<Self>) {
@@ -125,15 +164,26 @@ impl<A: Actor> Node for Host<A> {
         self.handle(cx, |actor, cx| actor.on_timer(timer, cx));
     }
 
-    fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
-        self.handle(cx, |actor, cx| actor.on_request(request, op, cx));
+    fn on_request(&mut self, request: RequestId, asked: Request, cx: &mut Context<Self>) {
+        self.handle(cx, |actor, cx| match asked {
+            Request::Store(op) => actor.on_request(request, op, cx),
+            Request::Own { name, number } => actor.on_own_request(request, name, number, cx),
+        });
     }
 
-    fn view(&self, _: &Disk<A>) -> String {
-        format!("{:?}", self.actor)
+    fn view(&self, _: &Disk<A>) -> View {
+        View { text: format!("{:?}", self.actor), role: self.role }
     }
 
-    fn facts_of(copy: &Rc<A>, emit: &mut impl FnMut(Copied<A>)) {
+    fn configuration(config: &Config<A>) -> Option<Value> {
+        Some(json!({ OPERATIONS_KEY: config.rules.shape.operations() }))
+    }
+
+    fn waits_for(&self, _: NodeId, _: u32, _: &Disk<A>) -> Option<String> {
+        Some(shortened(&self.actor, STATE_MAX))
+    }
+
+    fn facts_of(Saved(copy): &Saved<A>, emit: &mut impl FnMut(Copied<A>)) {
         emit(Copied { actor: copy.clone(), from: Source::Disk });
     }
 
@@ -143,36 +193,44 @@ impl<A: Actor> Node for Host<A> {
 }
 
 impl<A: Actor> Protocol for Host<A> {
-    const ABOUT: &'static str = "an actor";
-    const SOURCE: &'static str = "the test";
+    const ABOUT: &'static str = "an actor, with its own properties";
+    const SOURCE: &'static str = "its author";
     const BUGS: &'static [PlantedBug] = &[];
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &["progress", "every-kind-served", "unrequested"];
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&[]);
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] =
+        &[StateConstraint { name: "own", text: "that of the protocol", within: |host, _| host.is_within }];
 
-    fn check_config(config: &Config<A>, _: u32) -> Result<(), (&'static str, String)> {
-        let Traits { base_timeout, time_limit, .. } = config.traits;
-        for (key, time) in [("base_timeout", base_timeout), ("time_limit", time_limit)] {
-            if time == Nanos::ZERO {
-                return Err((key, "0s is not allowed: expected more than 0s".to_owned()));
-            }
-        }
-        Ok(())
+    fn check_config(config: &Config<A>, nodes: u32) -> Result<(), Mistake> {
+        config.mistake.clone().map_or(Ok(()), Err)?;
+        config.rules.shape.check_size(nodes).map_err(|why| ("nodes", why))
     }
 
     fn survives_crashes(config: &Config<A>) -> bool {
-        config.traits.has_crashes
+        config.rules.shape.has_crashes
     }
 
-    fn harness(config: &Config<A>, _: u32) -> Harness {
-        let mut harness = Harness::default();
-        harness.has_no_clients = !config.traits.has_clients;
+    fn harness(config: &Config<A>, nodes: u32) -> Harness {
+        let mut harness = config.rules.shape.harness(nodes);
+        harness.design.clone_from(&config.design);
         harness
     }
 
+    fn named_nodes(config: &Config<A>, nodes: u32) -> Vec<NodeRole> {
+        let shape = &config.rules.shape;
+        shape
+            .roles
+            .iter()
+            .filter_map(|role| Some(NodeRole::of(role.name, shape.nodes_of(role.name, nodes).ok()?)))
+            .collect()
+    }
+
     fn base_timeout(config: &Config<A>) -> Nanos {
-        config.traits.base_timeout
+        config.rules.shape.base_timeout
     }
 
     fn liveness_bound(config: &Config<A>, _: u32, _: &Delays) -> Nanos {
-        config.traits.time_limit
+        config.rules.shape.time_limit
     }
 
     /// An actor promises nothing about its speed while faults come and go.

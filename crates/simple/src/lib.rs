@@ -1,7 +1,7 @@
 //! Tests a protocol without a family, a scenario file or clients.
 //!
 //! Implement [`Actor`] for the state of a node. Give a [`Cluster`] the properties as closures over all [`Nodes`]. Then
-//! sweep, hunt or explore it.
+//! sweep, hunt or explore it, or pass it to `actor_entry` for all commands.
 //!
 //! ```
 //! # mod splitbrain { pub mod prelude { pub use {splitbrain_core::node::NodeId, splitbrain_simple::*}; } }
@@ -35,21 +35,30 @@
 
 mod actor;
 mod cluster;
+mod entry;
 mod exhaustive;
 mod family;
 mod host;
 mod nodes;
+mod oracle;
 mod outcome;
 #[cfg(feature = "pages")]
 mod page;
 mod properties;
+mod requests;
 mod seeded;
 mod setup;
+mod shape;
 mod show;
 mod shrink;
 mod story;
+mod view;
 
 pub use actor::{Actor, Cx};
 pub use cluster::Cluster;
+#[doc(hidden)]
+pub use entry::{Mistake, entry_of};
+#[doc(hidden)]
+pub use host::Written;
 pub use nodes::Nodes;
 pub use outcome::{Failure, FailureKind, Passed};

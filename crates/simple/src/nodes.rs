@@ -1,8 +1,12 @@
 //! The state of the cluster as properties see it.
 
+use crate::view::shortened;
 use splitbrain_core::node::NodeId;
 use std::fmt::Debug;
 use std::rc::Rc;
+
+/// The number of characters of a state in the evidence. The page has the rest.
+pub(crate) const STATE_MAX: usize = 400;
 
 /// All nodes at one moment between two steps.
 ///
@@ -75,7 +79,7 @@ impl<A: Debug> Nodes<A> {
     /// Describes each node, with semicolons between them.
     pub(crate) fn describe(&self) -> String {
         let describe = |id| match self.get(id) {
-            Some(node) => format!("{id}: {node:?}"),
+            Some(node) => format!("{id}: {}", shortened(node, STATE_MAX)),
             None => format!("{id}: down"),
         };
         self.ids().map(describe).collect::<Vec<_>>().join("; ")

@@ -17,12 +17,14 @@ pub struct Passed {
     pub steps: u64,
     /// The number of distinct states. 0 for seeded runs.
     pub states: u64,
+    /// The lines about the requests and the limits of the exhaustive search.
+    pub(crate) bounds: &'static str,
 }
 
 impl fmt::Display for Passed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let tried = if self.seeds > 0 { count(self.seeds, "seed") } else { count(self.states, "state") };
-        write!(f, "passed     {tried}, {}", count(self.steps, "step"))
+        write!(f, "passed     {tried}, {}{}", count(self.steps, "step"), self.bounds)
     }
 }
 

@@ -1,39 +1,24 @@
 //! The closures of a test, and what the runs have shown about them.
 
 use crate::Nodes;
+use crate::shape::Shape;
 use std::any::Any;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// When a property must hold.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
-    Always,
-    Sometimes,
-    Eventually,
-}
+pub(crate) use splitbrain_core::node::actor::{Property, PropertyKind as Kind};
 
-/// A property without its closure, for the code that is not generic.
-#[derive(Clone, Debug)]
-pub(crate) struct Property {
-    pub kind: Kind,
-    pub name: String,
-}
-
-impl Property {
-    /// Returns the beginning of the evidence if the property fails. The engine knows only the family's checks, so this
-    /// text is how a failure finds its property again.
-    pub fn failure(&self) -> String {
-        let name = &self.name;
-        match self.kind {
-            Kind::Always => format!("`{name}` is false"),
-            Kind::Sometimes => format!("`{name}` was never true while all nodes were up"),
-            Kind::Eventually => format!("`{name}` does not become true"),
-        }
+/// Returns the beginning of the evidence if a property fails.
+pub(crate) fn failure_of(Property { kind, name }: &Property) -> String {
+    match kind {
+        Kind::Always => format!("`{name}` is false"),
+        Kind::Sometimes => format!("`{name}` was never true while all nodes were up"),
+        Kind::Eventually => format!("`{name}` does not become true"),
     }
 }
 
-pub(crate) type Condition<T> = Arc<dyn Fn(&T) -> bool + Send + Sync>;
+/// A condition of the user. That of a script can fail without a panic.
+pub(crate) type Condition<T> = Arc<dyn Fn(&T) -> Result<bool, String> + Send + Sync>;
 
 /// Selects the properties that a run checks.
 pub(crate) type Focus<'f> = &'f (dyn Fn(&Property) -> bool + Sync);
@@ -48,6 +33,7 @@ pub(crate) struct Check<A> {
 
 /// The parts of a test that JSON cannot describe.
 pub(crate) struct Rules<A> {
+    pub shape: Shape,
     pub checks: Vec<Check<A>>,
     pub settings: Option<Arc<dyn Any + Send + Sync>>,
     pub constraint: Option<Condition<A>>,
@@ -62,7 +48,7 @@ impl<A> Rules<A> {
 
 impl<A> Default for Rules<A> {
     fn default() -> Self {
-        Rules { checks: Vec::new(), settings: None, constraint: None, seen: Seen::new(0) }
+        Rules { shape: Shape::default(), checks: Vec::new(), settings: None, constraint: None, seen: Seen::new(0) }
     }
 }
 

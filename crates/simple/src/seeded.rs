@@ -1,6 +1,5 @@
 //! Sweeps and hunts: runs the seeds in parallel, and reports the lowest one that fails.
 
-use crate::family::OPERATIONS;
 use crate::outcome::SEED_VARIABLE;
 use crate::properties::{is_raised, raise};
 use crate::setup::{Subject, invalid};
@@ -54,7 +53,7 @@ pub(crate) fn run(subject: &Subject, method: Method) -> Result<Passed, Box<Failu
     if chosen.is_none() {
         tally.require_substance(subject)?;
     }
-    Ok(Passed { seeds: tally.seeds.into_inner(), steps: tally.steps.into_inner(), states: 0 })
+    Ok(Passed { seeds: tally.seeds.into_inner(), steps: tally.steps.into_inner(), ..Passed::default() })
 }
 
 /// Returns the seed that the environment selects. An empty variable selects none.
@@ -81,9 +80,14 @@ impl Swarms {
         let mut swarms = Swarms { all: Vec::new(), broad: Vec::new() };
         for name in names {
             let scenario = subject.setup.scenario(name).map_err(|error| invalid(&error))?;
-            let any_network = !subject.setup.relies_on_timing;
+            let any_network = !subject.setup.assumes.timing;
             // An override replaces the size.
-            let choices = Choices { sizes: &[1], features: Vec::new(), operations: OPERATIONS, any_network };
+            let choices = Choices {
+                sizes: &[1],
+                features: Vec::new(),
+                operations: subject.setup.shape.operations(),
+                any_network,
+            };
             let subject = subject.clone();
 
             // Some plans need leaders or more nodes. The plan of a sweep is known to fit.
@@ -132,7 +136,7 @@ impl Tally {
 
     fn require_substance(&self, subject: &Subject) -> Result<(), Box<Failure>> {
         subject.require_substance()?;
-        let why = if subject.setup.traits.has_clients && !is_raised(&self.has_served) {
+        let why = if subject.setup.shape.has_clients() && !is_raised(&self.has_served) {
             "no client has completed an operation before the faults ended"
         } else if is_raised(&self.has_faults) && !is_raised(&self.has_effective_fault) {
             "no fault had an effect in any seed: choose another plan, or `no_faults`"

@@ -1,9 +1,10 @@
 //! A test without its types: its options, their errors, and the scenario that they describe.
 
-use crate::host::Traits;
-use crate::properties::{Focus, Kind, Property, Seen, is_raised};
+use crate::properties::{Focus, Kind, Property, Seen, failure_of, is_raised};
+use crate::shape::Shape;
 use crate::{Failure, FailureKind};
 use serde_json::json;
+use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::LinkChange;
@@ -22,18 +23,20 @@ pub(crate) struct Setup {
     pub name: &'static str,
     pub nodes: u32,
     pub properties: Vec<Property>,
-    pub traits: Traits,
+    pub shape: Shape,
     pub seeds: Range<u64>,
     pub plan: Option<String>,
     /// The values that the user has set, each as `path=value`.
     pub overrides: Vec<String>,
-    pub relies_on_timing: bool,
+    pub assumes: Assumptions,
     pub bounds: Bounds,
 }
 
 /// The options of the exhaustive search.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct Bounds {
+    /// Empty for the usual ones.
+    pub requests: Vec<String>,
     pub crashes: u32,
     pub losses: u32,
     pub at_most_once: bool,
@@ -50,12 +53,13 @@ impl Setup {
             name: path.rsplit("::").next().unwrap_or(path),
             nodes,
             properties: Vec::new(),
-            traits: Traits::default(),
+            shape: Shape::default(),
             seeds: 0..1000,
             plan: None,
             overrides: Vec::new(),
-            relies_on_timing: false,
+            assumes: Assumptions::default(),
             bounds: Bounds {
+                requests: Vec::new(),
                 crashes: 1,
                 losses: 1,
                 at_most_once: false,
@@ -68,8 +72,15 @@ impl Setup {
     }
 
     /// Checks the options that are not part of the scenario.
-    fn check(&self) -> Result<(), String> {
-        if self.properties.is_empty() && !self.traits.has_clients {
+    pub fn check(&self) -> Result<(), String> {
+        self.shape.check(self.nodes)?;
+        for (key, time) in [("base_timeout", self.shape.base_timeout), ("time_limit", self.shape.time_limit)] {
+            if time == Nanos::ZERO {
+                return Err(format!("`{key}`: 0s is not allowed: expected more than 0s"));
+            }
+        }
+
+        if self.properties.is_empty() && !self.shape.has_clients() {
             return Err("the test checks nothing: add `always`, `sometimes`, `eventually` or clients".to_owned());
         }
         for (place, Property { name, .. }) in self.properties.iter().enumerate() {
@@ -86,8 +97,8 @@ impl Setup {
             if !SECTIONS.contains(&section) {
                 return Err(format!("`set`: {}", unknown("section", section, &SECTIONS)));
             }
-            if section == "workload" && !self.traits.has_clients {
-                return Err(format!("`{change}` has no effect without `key_value_clients`"));
+            if section == "workload" && !self.shape.has_clients() {
+                return Err(format!("`{change}` has no effect without `key_value_clients` or `own_requests`"));
             }
         }
         Ok(())
@@ -95,14 +106,13 @@ impl Setup {
 
     /// Returns the scenario with a plan of faults.
     pub fn scenario(&self, plan: &str) -> Result<Scenario, ScenarioError> {
-        let timeout = self.traits.base_timeout;
+        let timeout = self.shape.base_timeout;
         // Tests are often built without optimisation. A storm of messages must still end within seconds.
         let events = 100_000 * u64::from(self.nodes.max(3));
         let file = json!({
             "about": format!("{} nodes", self.nodes),
             "protocol": "actors",
             "nodes": self.nodes,
-            "config": self.traits,
             "plan": plan,
             // Few keys make clients meet, and pauses spread their operations over the faults.
             "workload": { "keys": 2, "think": Span::new(Nanos::ZERO, timeout), "operations": 1_000_000 },
@@ -116,7 +126,7 @@ impl Setup {
 
     /// Returns the property whose failure a sentence describes.
     pub fn property_in(&self, evidence: &str) -> Option<&Property> {
-        self.properties.iter().find(|property| evidence == property.failure())
+        self.properties.iter().find(|property| evidence == failure_of(property))
     }
 
     /// Removes from a fault of a plan what the user has set, because the fault would replace it for the whole run.
@@ -175,14 +185,14 @@ impl Subject {
     pub fn require_substance(&self) -> Result<(), Box<Failure>> {
         for (place, property) in self.setup.properties.iter().enumerate() {
             if property.kind == Kind::Sometimes && !self.seen.has_held(place) {
-                let mut failure = Failure::because(FailureKind::Vacuous, property.failure());
-                failure.check = Some(property.name.clone());
+                let mut failure = Failure::because(FailureKind::Vacuous, failure_of(property));
+                failure.check = Some(property.name.to_owned());
                 return Err(failure);
             }
         }
         let why = if !self.seen.has_change() {
             "no message, timer or request has changed any node; in a search, a `constraint` can prevent that"
-        } else if self.setup.traits.has_clients && !is_raised(&self.seen.read) {
+        } else if self.setup.shape.has_store && !is_raised(&self.seen.read) {
             "no node has answered a `Get`, so the history shows nothing"
         } else {
             return Ok(());

@@ -1,6 +1,7 @@
 //! Turns a run that has failed into a report with few steps.
 
-use crate::properties::{Kind, Property};
+use crate::oracle::{FALSE_WITH, NO_PANIC};
+use crate::properties::{Kind, Property, failure_of};
 use crate::setup::{Setup, Subject};
 use crate::show::{Shown, show};
 use crate::{Failure, FailureKind};
@@ -15,9 +16,6 @@ use std::sync::atomic::AtomicBool;
 /// The number of steps that may be played to shorten one schedule. It keeps a failing test within seconds.
 const BUDGET: u64 = 3_000_000;
 
-/// The name of the check that reports panics.
-const NO_PANIC: &str = "no-panic";
-
 /// A test has no handler for signals.
 static NEVER_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
@@ -31,7 +29,7 @@ pub(crate) fn explain(subject: &Subject, ready: &dyn Runnable, seed: u64, finish
         return failure;
     }
 
-    // The shrinker cannot tell properties apart, so it gets only the one that failed. Any of them may have panicked.
+    // Only the property that has failed matters from now on. Any of them may have panicked.
     let check = failure.check.clone();
     let focus = |property: &Property| check.as_deref().is_some_and(|name| name == property.name || name == NO_PANIC);
     let original = ready.scenario();
@@ -65,8 +63,8 @@ fn describe(setup: &Setup, Finished { verdict, summary, .. }: &Finished) -> Box<
             let mut failure = Failure::new(FailureKind::Stalled, reasons.clone());
             for reason in &mut failure.evidence {
                 if let Some(property) = setup.property_in(reason) {
-                    failure.check = Some(property.name.clone());
-                    *reason += &format!(" within {} after the faults", setup.traits.time_limit);
+                    failure.check = Some(property.name.to_owned());
+                    *reason += &format!(" within {} after the faults", setup.shape.time_limit);
                 }
             }
             failure
@@ -77,11 +75,17 @@ fn describe(setup: &Setup, Finished { verdict, summary, .. }: &Finished) -> Box<
 
 /// Describes the violation of an invariant of the engine, and names the property if it is about one.
 pub(crate) fn violated(setup: &Setup, invariant: &str, evidence: &str) -> Box<Failure> {
-    let mut lines: Vec<String> = evidence.split("; ").map(str::to_owned).collect();
-    let (kind, check) = match setup.property_in(&lines[0]) {
-        Some(Property { kind: Kind::Eventually, name }) => (FailureKind::Stalled, name.as_str()),
-        Some(Property { name, .. }) => (FailureKind::Violated, name.as_str()),
-        None => {
+    let always = setup.properties.iter().find(|property| property.kind == Kind::Always && property.name == invariant);
+    let states = evidence.strip_prefix(FALSE_WITH).unwrap_or(evidence);
+    let mut lines: Vec<String> = states.split("; ").map(str::to_owned).collect();
+
+    let (kind, check) = match (always, setup.property_in(&lines[0])) {
+        (Some(property), _) => {
+            lines.insert(0, failure_of(property));
+            (FailureKind::Violated, invariant)
+        }
+        (None, Some(eventual)) => (FailureKind::Stalled, eventual.name),
+        (None, None) => {
             lines[0].insert_str(0, &format!("{invariant}: "));
             (FailureKind::Violated, invariant)
         }
@@ -99,7 +103,7 @@ fn may_try(setup: &Setup, original: &ScenarioFile, simpler: &ScenarioFile) -> bo
     let waits = setup.properties.iter().any(|property| property.kind == Kind::Eventually);
     let has_same_length = simpler.schedule.is_some() || simpler.run.length == original.run.length;
     let has_same_timing = (&simpler.network, &simpler.disk) == (&original.network, &original.disk);
-    has_same_size && (has_same_length || !waits) && (has_same_timing || !setup.relies_on_timing)
+    has_same_size && (has_same_length || !waits) && (has_same_timing || !setup.assumes.timing)
 }
 
 /// Simplifies the scenario, and then removes steps where a schedule can show the failure.
@@ -107,7 +111,7 @@ fn smallest(setup: &Setup, load: &Load, file: &ScenarioFile, seed: u64) -> Optio
     let simple = shrink_settings(load, first_failure(load, file, seed)?, &NEVER_INTERRUPTED, |_| {});
 
     // Any cluster stalls if its steps are removed.
-    if !simple.reason.is_stall() && !setup.relies_on_timing {
+    if !simple.reason.is_stall() && !setup.assumes.timing {
         let similar = alternatives(load, simple.clone());
         let schedules = similar.iter().filter_map(|found| as_schedule(load, found));
         if let Some(shortest) = schedules.min_by_key(|found| found.steps) {

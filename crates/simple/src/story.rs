@@ -2,6 +2,7 @@
 
 use crate::Actor;
 use crate::family::{Actors, Copied, Source};
+use crate::view::shortened;
 use splitbrain_core::node::{NodeId, SortedSet};
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::story::{Moment, Narrator, Sentence, grouped};
@@ -25,10 +26,7 @@ impl<A: Actor> Narrator<Actors<A>> for ActorStory {
         match seen {
             Observed::Crashed(node) => _ = self.crashed.insert(*node),
             Observed::Fact(node, Copied { actor, from: Source::Start(_) }) if self.crashed.contains(node) => {
-                let mut state = format!("{actor:?}");
-                if let Some((end, _)) = state.char_indices().nth(STATE_MAX) {
-                    state.replace_range(end.., "…");
-                }
+                let state = shortened(actor, STATE_MAX);
                 self.restarts.push(Sentence::event(now, format!("{node} restarts as {state}")));
             }
             Observed::Fact(_, Copied { from: Source::Disk, .. }) => self.saves += 1,

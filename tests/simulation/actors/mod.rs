@@ -4,6 +4,7 @@ mod counter;
 mod election;
 mod liveness;
 mod register;
+mod requests;
 
 #[expect(dead_code, reason = "a program's main")]
 #[path = "../../../examples/gossip.rs"]

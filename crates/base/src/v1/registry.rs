@@ -10,6 +10,7 @@ use splitbrain_explore::{Explorable, Exploration, Explored, Limits, Options};
 use splitbrain_registry::{self as inner, FamilyInfo};
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::{Plan, ScenarioError};
+use splitbrain_simple::{Actor, Cluster};
 use std::hash::Hash;
 use std::path::Path;
 use std::sync::Arc;
@@ -82,6 +83,19 @@ pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'st
 #[track_caller]
 pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry {
     Entry::from_inner(inner::replayed_entry::<N>(name))
+}
+
+/// Creates the entry of a cluster of actors. With it, `main` gives the actor every command, and
+/// scenarios can name it. Its properties are checks.
+///
+/// The name alone stands for a scenario with the options of the cluster. Searches leave out the faults that it rules
+/// out. `explore` takes its constraint from the cluster, and its other bounds from the command line.
+///
+/// # Panics
+/// Panics if an option of the cluster is invalid.
+#[track_caller]
+pub fn actor_entry<A: Actor>(name: &'static str, cluster: Cluster<A>) -> Entry {
+    Entry::from_inner(cluster.into_entry(name))
 }
 
 impl Entry {

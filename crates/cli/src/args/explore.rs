@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
-    /// Scenario file, built-in name, protocol, or - for standard input. Its faults, workload and times are ignored
+    /// Scenario file, script, built-in name, protocol, or - for standard input. Faults, workload and times are ignored
     pub scenario: PathBuf,
     /// Override a value of the scenario with JSON or a plain string, such as `nodes=2` or `config.bugs=[]`
     #[arg(long, value_name = "PATH=VALUE")]
@@ -26,9 +26,9 @@ pub(crate) struct ExploreArgs {
     /// Maximum number of crashes
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(..=1000))]
     pub crashes: u32,
-    /// Number of client requests
-    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=1000))]
-    pub requests: u32,
+    /// Number of client requests, or the requests themselves: `put,get,get` or `'put at n1,get k1'`
+    #[arg(long, value_name = "REQUESTS", default_value = "0")]
+    pub requests: Requests,
     /// Nodes at which requests arrive, such as `n1,n2` [default: all]
     #[arg(long, value_name = "NODES", value_delimiter = ',', requires = "requests")]
     pub requests_at: Vec<NodeId>,
@@ -71,4 +71,26 @@ pub(crate) struct ExploreArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+}
+
+/// The requests of a search.
+#[derive(Clone, Debug)]
+pub(crate) struct Requests {
+    pub count: u32,
+    /// Empty if the workload draws them.
+    pub listed: Vec<String>,
+}
+
+impl std::str::FromStr for Requests {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        const MAX: u32 = 1000;
+        let is_list = text.trim_start().starts_with(char::is_alphabetic);
+        let listed: Vec<String> = text.split(',').filter(|_| is_list).map(str::to_owned).collect();
+
+        let count = if is_list { u32::try_from(listed.len()).ok() } else { text.parse().ok() };
+        let expected = || format!("expected a number from 0 to {MAX}, or a list such as `put,get,get`");
+        Ok(Requests { count: count.filter(|count| *count <= MAX).ok_or_else(expected)?, listed })
+    }
 }

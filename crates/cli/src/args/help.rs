@@ -24,6 +24,7 @@ const FIRST: [&str; 5] = ["new", "run", "play", "hunt", "chart"];
 const EXAMPLES: &[&str] = &[
     "new raft -o mine.json",
     "new raft/leader-crash -o mine.json",
+    "new --script saga.js",
     "new --crate my-protocol",
     "new --crate my-raft --from raft",
     "validate mine.json",
@@ -47,6 +48,7 @@ const EXAMPLES: &[&str] = &[
     "explore raft --set nodes=2",
     "explore raft --symmetry --bug vote-not-persisted -o failure.json",
     "explore two-phase-commit --requests 1 --eventually",
+    "explore saga.js --requests order,order",
     "lint raft",
     "lint mine.json --seeds 0..3",
     "bugs paxos --starts 1",

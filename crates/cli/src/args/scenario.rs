@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 /// The scenario of a command, with overrides.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct ScenarioArgs {
-    /// Scenario file, built-in name such as `raft/leader-crash`, name of a protocol, or - for standard input
+    /// Scenario file, script, link, built-in name such as `raft/leader-crash`, protocol, or - for standard input
     pub scenario: PathBuf,
     #[command(flatten)]
     pub changes: Changes,

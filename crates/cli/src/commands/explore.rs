@@ -32,6 +32,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     drop(listening);
 
     let explored = explored?;
+    crate::shared::scripts::warn_if_edited(&scenario);
     let mut kept = scenario.file.expect.clone();
     kept.forget_as_written();
     set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
@@ -46,8 +47,12 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     } else {
         print(&text_with(&scenario, &explored, &options))?;
     }
-    if code == 1 && entry.safe_only_in_time && explored.findings.report.violation.is_some() {
-        say(&format!("note: {} is safe only if messages arrive in time, and the search ignores time", entry.name));
+    let needs_timing = entry.safe_only_in_time || explored.findings.assumes_timing;
+    if code == 1 && needs_timing && explored.findings.report.violation.is_some() {
+        say(&format!(
+            "note: {} is safe only if messages arrive in time, and the search ignores time",
+            scenario.file.protocol
+        ));
     }
     if let Some(path) = &args.out {
         match counterexample(&scenario, &explored.exploration) {
@@ -68,7 +73,7 @@ fn limits(args: &ExploreArgs) -> Limits {
         states: usize::try_from(args.states).unwrap_or(usize::MAX),
         memory: usize::try_from(memory.0).unwrap_or(usize::MAX),
         crashes: args.crashes,
-        requests: args.requests,
+        requests: args.requests.count,
         constraint: args.constraint.clone(),
         bag: args.bag,
     }
@@ -86,6 +91,7 @@ fn options(args: &ExploreArgs) -> Options {
     options.in_flight = args.in_flight;
     options.skips_ignored = args.skip_ignored;
     options.requests_at.clone_from(&args.requests_at);
+    options.requests.clone_from(&args.requests.listed);
     options
 }
 

@@ -4,6 +4,7 @@ mod clean_source;
 mod copied_protocol;
 mod project;
 mod rust_crate;
+mod script;
 
 use crate::args::NewArgs;
 use crate::shared::advice::advice;
@@ -30,11 +31,18 @@ pub(crate) fn run(catalog: &Catalog, sources: &[&Source], args: &NewArgs) -> Res
         };
     }
 
+    if let Some(file) = &args.script {
+        return script::write(catalog, file, args.from.as_deref());
+    }
+
     let entries = catalog.entries;
     let usual = entries.iter().find(|entry| entry.name == "raft").or(entries.first());
     let name = args.protocol.as_deref().or(usual.map(|entry| entry.name)).unwrap_or("raft");
     let Some(entry) = splitbrain_registry::named(entries, name) else { return copy(catalog, name, args) };
     let name = entry.name;
+    if entry.read_script.is_some() {
+        return Err(Failure::Bad(format!("a script needs a file: use `{} new --script saga.js`", program())));
+    }
     if entry.kind().needs_programs && !args.experiment && catalog.file(&Path::new(SERVERS).join(name)).is_some() {
         return copy(catalog, &format!("{SERVERS}/{name}"), args);
     }

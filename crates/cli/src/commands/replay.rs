@@ -1,6 +1,7 @@
 //! `replay`: repeats recorded failures, and says of each that it still fails, that it is fixed, or that it cannot tell.
 
 mod judgement;
+mod scenarios;
 
 use crate::args::ReplayArgs;
 use crate::shared::catalog::Catalog;
@@ -8,12 +9,12 @@ use crate::shared::control::{Searcher, stored};
 use crate::shared::failures::{kind_of, mark_shared_controls, write};
 use crate::shared::files::{in_folder, json_files};
 use crate::shared::host::{self, Differences};
-use crate::shared::open::{Opened, failing_seed, load, playable};
+use crate::shared::open::{Opened, load};
 use crate::shared::output::{Failure, print, print_bytes, print_json, say, warn_once};
+use crate::shared::scripts::{Updated, with_current_script};
 use crate::shared::workers::workers;
 use crate::shared::{executables, read, travel};
 use judgement::{Recorded, judge};
-use rayon::prelude::*;
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::find;
@@ -21,8 +22,7 @@ use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::{count, number};
 use splitbrain_scenario::{Finished, Problem, Scenario, ScenarioFile, VerdictKind, json_of};
-use splitbrain_search::replay::{PerMillion, Stored};
-use splitbrain_search::shrink::Reason;
+use splitbrain_search::replay::PerMillion;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -222,6 +222,22 @@ fn replay(
     args: &ReplayArgs,
     searcher: Searcher,
 ) -> Result<Replayed, Failure> {
+    let updated = with_current_script(text, path);
+    let mut replayed = replay_as(catalog, path, text, updated.as_ref(), args, searcher)?;
+    replayed.details.extend(updated.map(|updated| updated.remark));
+    Ok(replayed)
+}
+
+/// `text` is that of the file, which runs unless it has been `brought` up to date.
+fn replay_as(
+    catalog: &Catalog,
+    path: &Path,
+    text: &str,
+    brought: Option<&Updated>,
+    args: &ReplayArgs,
+    searcher: Searcher,
+) -> Result<Replayed, Failure> {
+    let current = brought.map_or(text, |updated| &updated.text);
     let name = path.display().to_string();
     let refuse_to_accept = |what: &str| match args.accept {
         Some(_) => Err(Failure::Bad(format!("--accept: {name} is {what}, expected a file from `--failures`"))),
@@ -229,21 +245,25 @@ fn replay(
     };
     if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
         refuse_to_accept("a scenario")?;
-        let opened = open(catalog, Scenario::parse_with_recovery(text, &name, &[])?)?;
+        let opened = open(catalog, Scenario::parse_with_recovery(current, &name, &[])?)?;
         if args.update {
             warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));
         }
         if args.search.is_some() && opened.scenario.file.schedule.is_some() {
             warn_once(format!("{name} is a schedule, which has no other seeds, so --search does not apply"));
         }
-        return replay_scenario(&opened, args.search, searcher);
+        let edited = brought.and_then(|updated| updated.edited.as_deref());
+        if let Some(open) = edited.and_then(|script| scenarios::after_edit(&opened, script)) {
+            return Ok(open);
+        }
+        return scenarios::replay_scenario(&opened, args.search, searcher);
     }
 
     let recorded: FailureFile = json_of(text).map_err(|error| {
         let why = Problem::in_json(&error);
         Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
     })?;
-    let opened = open(catalog, Scenario::parse(text, &name, &[])?)?;
+    let opened = open(catalog, Scenario::parse(current, &name, &[])?)?;
 
     // Other seeds could need files that an archive lacks, and its programs cannot have been fixed.
     if recorded.host.as_ref().is_some_and(|record| record.is_packed) {
@@ -336,51 +356,4 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>, searc
         None => replayed.details += &executables::changes(&file.executables, opened.ready.as_ref()),
     }
     replayed
-}
-
-/// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
-fn replay_scenario(opened: &Opened, seeds: Option<u64>, searcher: Searcher) -> Result<Replayed, Failure> {
-    let (ready, file) = (&*opened.ready, &opened.scenario.file);
-    let seed = failing_seed(opened, None).unwrap_or_default();
-    let finished = ready.run(seed, false);
-    playable(&opened.scenario, &finished)?;
-
-    if let Some(check) = file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled")) {
-        let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
-        let stored = Stored { ready, load, seed, check, evidence: None, struck: None, control: None };
-        return Ok(judge(searcher, &stored, &finished, seeds, None));
-    }
-
-    // It names no failure, so any counts.
-    let first = outcome(&finished, file);
-    let others = seeds.filter(|_| file.schedule.is_none() && first.answer != Answer::StillFails).unwrap_or(0);
-    let news = |step: u64| {
-        let seed = seed.wrapping_add(step + 1);
-        let run = ready.run(seed, false);
-        let other = Some(outcome(&run, file)).filter(|it| it.answer == Answer::StillFails)?;
-        let details = format!("{}; seed {seed} shows it", other.details);
-        Some(Replayed { details, runs: step + 2, digest: first.digest.clone(), ..other })
-    };
-    let failing = searcher.pool.install(|| (0..others).into_par_iter().find_map_first(news));
-    Ok(failing.unwrap_or_else(|| match others {
-        0 => first,
-        _ => {
-            let details = format!("{}; no failure in {}", first.details, count(others, "other seed"));
-            Replayed { details, runs: others + 1, ..first }
-        }
-    }))
-}
-
-/// Judges one run of a scenario that expects no failure.
-fn outcome(run: &Finished, file: &ScenarioFile) -> Replayed {
-    let (check, evidence) = Reason::of(&run.summary, &file.expect).map(|(reason, why)| (reason.check, why)).unzip();
-    let (answer, state) = match run.verdict.kind {
-        _ if check.is_some() => (Answer::StillFails, "fails"),
-        VerdictKind::Pass => (Answer::Fixed, "does not fail"),
-        VerdictKind::Vacuous => (Answer::CannotTell, "cannot tell"),
-        VerdictKind::Undecided => (Answer::CannotTell, "is undecided"),
-        _ => (Answer::StillFails, "misses an expectation"),
-    };
-    let details = evidence.or(run.verdict.reasons.first().cloned()).unwrap_or_else(|| "all checks hold".to_owned());
-    Replayed { answer, state, details, ..Replayed::of_run(run, check) }
 }

@@ -18,6 +18,8 @@ pub(crate) const CHARTS: &str = "scenarios/charts";
 pub(crate) const CLAIMS: &str = "scenarios/claims";
 /// The folder of scenarios with real servers. They need other programs, so `sweep scenarios` must not include them.
 pub(crate) const SERVERS: &str = "examples/servers";
+/// The folder of protocols in JavaScript.
+pub(crate) const SCRIPTS: &str = "examples/scripts";
 
 /// The folder of examples with several files, each in a folder of its own.
 const PROJECTS: &str = "examples/projects/";

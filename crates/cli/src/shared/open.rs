@@ -3,7 +3,7 @@
 use crate::args::{Changes, ScenarioArgs};
 use crate::shared::catalog::Catalog;
 use crate::shared::output::{Failure, instead, say, warn_once};
-use crate::shared::{host, read, set_aside, travel};
+use crate::shared::{host, read, scripts, set_aside, travel};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
@@ -77,6 +77,7 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         let with = |key| instead(&error, (key, "protocol"), "an experiment", "chart");
         crate::shared::read::Kind::KEYS_OF_EXPERIMENTS.into_iter().find_map(with).unwrap_or(Failure::Scenario(error))
     })?;
+    scripts::warn_if_edited(&opened.scenario);
     // The variants of a swarm may use an option that the scenario itself does not. Programs keep their options.
     if opened.swarm.is_none() || !opened.entry.kind().varies_config {
         opened.ready.warnings().into_iter().for_each(warn_once);

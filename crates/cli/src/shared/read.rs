@@ -2,10 +2,12 @@
 
 use crate::shared::advice::advice;
 use crate::shared::catalog::Catalog;
+use crate::shared::link;
 use serde_json::{Value, json};
 use splitbrain_experiment::{Claim, Experiment, ExperimentFile};
-use splitbrain_registry::Entry;
+use splitbrain_registry::{Entry, scenario_text};
 use splitbrain_report::run::{program, quoted_path};
+use splitbrain_scenario::design::ScriptFile;
 use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of, json_of};
 use std::path::Path;
 
@@ -86,16 +88,25 @@ pub(crate) fn scenario_of_size(
     if let Some(stored) = catalog.stored(name) {
         return Scenario::parse_with_recovery(&stored.text, &stored.origin, overrides);
     }
+    if let Some(link) = name.to_str().filter(|name| link::is_link(name)) {
+        return Scenario::parse_with_recovery(&link::scenario(catalog.entries, link)?, link, overrides);
+    }
     if let Some(entry) = catalog.protocol(name) {
         let nodes = size(entry).or(entry.sizes.first().copied()).unwrap_or(3);
         let about = format!("A cluster runs {} with its default settings", entry.name);
-        let text = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
+        let plain = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
+        let text = entry.usual_scenario.as_deref().unwrap_or(&plain);
         return Scenario::parse_with_recovery(&text.to_string(), entry.name, overrides);
     }
 
     let Some(path) = catalog.file(name) else {
         return Scenario::read_with_recovery(name, overrides).map_err(|error| with_advice(catalog, name, error));
     };
+    if let Some(file) = path.to_str().filter(|name| ScriptFile::is_named_by(name)) {
+        let built_in = catalog.text(&path).map(str::to_owned);
+        let source = built_in.map_or_else(|| text(&path), Ok).map_err(|why| ScenarioError::unread(file, why))?;
+        return Scenario::parse_with_recovery(&scenario_text(catalog.entries, &source, file)?, file, overrides);
+    }
     match catalog.text(&path) {
         Some(text) => Scenario::parse_with_recovery(text, &path.to_string_lossy(), overrides),
         None => Scenario::read_with_recovery(&path, overrides),

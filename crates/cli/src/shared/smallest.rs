@@ -145,7 +145,7 @@ impl<'e> Failing<'e> {
         let mut smallest = shrink(&load, start, by_steps, &mut progress);
         smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
         smallest.notes.extend(required(entry, &failed.reason.check));
-        if entry.kind().varies_config {
+        if load(&smallest.file).is_some_and(|ready| ready.kind().varies_config) {
             drop_needless_settings(&load, &mut smallest.file);
             let settings = shrunk::settings(&smallest.file);
             smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));

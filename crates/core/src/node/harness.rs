@@ -58,4 +58,15 @@ pub struct Harness {
     pub plain_workload: Option<super::workload::PlainWorkload>,
     #[doc(hidden)]
     pub measure_needs: &'static [super::workload::MeasureNeeds],
+    /// `None` unless the nodes are actors.
+    #[doc(hidden)]
+    pub design: Option<super::actor::Design>,
+}
+
+impl Harness {
+    /// Returns the faults that the nodes rule out.
+    #[doc(hidden)]
+    pub fn assumptions(&self) -> super::actor::Assumptions {
+        self.design.as_ref().map(|design| design.assumes).unwrap_or_default()
+    }
 }

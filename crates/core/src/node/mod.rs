@@ -14,6 +14,8 @@
 //!
 //! The smallest complete protocol is `echo`.
 
+#[doc(hidden)]
+pub mod actor;
 mod amount;
 mod choices;
 mod context;

@@ -7,6 +7,8 @@ use crate::spec::sometimes::Sometimes;
 use serde::de::DeserializeOwned;
 use std::hash::Hash;
 
+mod own;
+
 /// An event that an oracle observes. Facts arrive in the order in which they left their nodes.
 #[derive(Clone, Copy, Debug)]
 pub enum Observed<'a, F: Family> {
@@ -197,6 +199,10 @@ struct Counter {
 pub struct CheckResults {
     /// The counters, in the order of the family's invariants.
     counters: Vec<Counter>,
+    /// Those of the user's properties, in the order of their first checks.
+    own_counters: Vec<Counter>,
+    /// The properties that must hold sometimes, and have.
+    reached: Vec<&'static str>,
     /// The first violation: the index of the invariant, and a sentence of evidence.
     pub violated: Option<(usize, String)>,
     /// The name that the user has given to that violation.
@@ -283,20 +289,6 @@ impl CheckResults {
         }
     }
 
-    /// Reports the failure of a check that the user has named. The invariant at index `place` stands for all of those.
-    #[doc(hidden)]
-    pub fn fail_as(&mut self, place: usize, name: &str, evidence: String) {
-        if self.violated.is_none() {
-            self.check(place, Err(evidence));
-            self.own_name = self.violated.is_some().then(|| crate::interned::intern(name));
-        }
-    }
-
-    #[doc(hidden)]
-    pub fn take_own_name(&mut self) -> Option<&'static str> {
-        self.own_name.take()
-    }
-
     /// Reports a check that consists of one condition. Calls `evidence` only if it is false.
     #[inline]
     pub fn require(&mut self, place: usize, condition: bool, evidence: impl FnOnce() -> String) {
@@ -346,7 +338,8 @@ impl CheckResults {
     /// Returns the names of the enabled invariants in `table`, and how often each was checked.
     pub fn counts(&self, table: &[Invariant]) -> Vec<(&'static str, u64)> {
         let counted = table.iter().zip(&self.counters).filter(|(_, counter)| counter.enabled);
-        counted.map(|(invariant, counter)| (invariant.name, counter.checked)).collect()
+        let own = self.own_counters.iter().filter(|counter| counter.enabled).map(|it| (it.name, it.checked));
+        counted.map(|(invariant, counter)| (invariant.name, counter.checked)).chain(own).collect()
     }
 }
 

@@ -227,16 +227,15 @@ impl Judge {
     #[cold]
     pub fn note_findings(&mut self, context: CheckContext) {
         if let Some((place, evidence)) = self.results.violated.take() {
-            let invariant = if place == CheckResults::GIVEN_UP { &GIVEN_UP } else { &self.family.invariants[place] };
             match self.results.take_own_name() {
                 Some(name) if self.results.is_excepted(name) => {}
-                name => {
-                    self.violate(context, &Invariant { name: name.unwrap_or(invariant.name), ..*invariant }, evidence)
-                }
+                Some(name) => self.violate(context, name, evidence),
+                None if place == CheckResults::GIVEN_UP => self.violate(context, GIVEN_UP.name, evidence),
+                None => self.violate(context, self.family.invariants[place].name, evidence),
             }
         }
         if let Some((place, evidence)) = self.generic.violated.take() {
-            self.violate(context, &GENERIC[place], evidence);
+            self.violate(context, GENERIC[place].name, evidence);
         }
     }
 
@@ -259,7 +258,7 @@ impl Judge {
     /// disabled, because the run cannot continue.
     #[cold]
     pub fn stands_still(&mut self, context: CheckContext, evidence: String) {
-        self.violate(context, &GENERIC[TIME_ADVANCES], evidence);
+        self.violate(context, GENERIC[TIME_ADVANCES].name, evidence);
     }
 
     /// Registers records that a node's disk has lost after it had reported them as durable.
@@ -286,10 +285,10 @@ impl Judge {
     }
 
     #[cold]
-    fn violate(&mut self, context: CheckContext, invariant: &Invariant, evidence: String) {
+    fn violate(&mut self, context: CheckContext, invariant: &'static str, evidence: String) {
         let CheckContext { step, time, node } = context;
         let evidence = self.with_disk_losses(evidence);
-        self.violation.get_or_insert(Violation { invariant: invariant.name, evidence, step, time, node: Some(node) });
+        self.violation.get_or_insert(Violation { invariant, evidence, step, time, node: Some(node) });
     }
 
     /// Adds the losses of disks to the evidence, because no protocol can know about them.

@@ -4,6 +4,8 @@ pub mod checks;
 pub(crate) mod chronicle;
 pub mod coverage;
 mod event;
+#[doc(hidden)]
+pub mod fields;
 pub mod liveness;
 pub(crate) mod measures;
 pub(crate) mod message_names;

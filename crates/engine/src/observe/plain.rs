@@ -44,7 +44,7 @@ fn first_structure(text: &str) -> Option<(usize, usize)> {
 }
 
 /// Splits a list at the commas outside of brackets.
-fn split(list: &str) -> Vec<&str> {
+pub(super) fn split(list: &str) -> Vec<&str> {
     let commas = marks(list).filter(|mark| mark.byte == b',' && mark.depth == 0).map(|mark| mark.place);
     let (mut parts, mut start) = (Vec::new(), 0);
     for end in commas.chain([list.len()]) {
@@ -54,15 +54,15 @@ fn split(list: &str) -> Vec<&str> {
     parts
 }
 
-/// A bracket or a comma outside of strings.
-struct Mark {
-    place: usize,
-    byte: u8,
+/// A bracket, a comma or a colon outside of strings.
+pub(super) struct Mark {
+    pub place: usize,
+    pub byte: u8,
     /// The number of brackets around it.
-    depth: i32,
+    pub depth: i32,
 }
 
-fn marks(text: &str) -> impl Iterator<Item = Mark> {
+pub(super) fn marks(text: &str) -> impl Iterator<Item = Mark> {
     let (mut open, mut is_string, mut is_escaped) = (0, false, false);
     text.bytes().enumerate().filter_map(move |(place, byte)| {
         let was_string = is_string;
@@ -73,7 +73,7 @@ fn marks(text: &str) -> impl Iterator<Item = Mark> {
             _ if was_string => return None,
             b'(' | b'[' | b'{' => 1,
             b')' | b']' | b'}' => -1,
-            b',' => 0,
+            b',' | b':' => 0,
             _ => return None,
         };
         open += change;

@@ -71,7 +71,10 @@ fn describe(what: &TraceEvent, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         TraceEvent::Fact { fact, .. } => write!(f, "  fact {fact}"),
         TraceEvent::Chose { answer, .. } => write!(f, "  chooses {answer}"),
         TraceEvent::Logged { line } => write!(f, "  {line}"),
-        TraceEvent::Changed { before, after } => write!(f, "  {before} -> {after}"),
+        TraceEvent::Changed { before, after } => match crate::observe::fields::changes(before, after) {
+            Some(changes) => write!(f, "  {}", changes.join("; ")),
+            None => write!(f, "  {before} -> {after}"),
+        },
         TraceEvent::Undelivered { from, name, why } => {
             write!(f, "<x {from}  {}#{}: {why}", name.kind, name.number)
         }

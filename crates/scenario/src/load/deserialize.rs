@@ -178,7 +178,7 @@ fn wrong<T: DeserializeOwned>(value: &Value) -> Option<Problem> {
 /// Parses the value of `key`. Each bad value is recorded and removed, and the rest is parsed again to find more errors.
 /// Returns `None` if the value cannot be parsed even then.
 pub(crate) fn section<T: DeserializeOwned>(key: &str, value: Value, problems: &mut Vec<Problem>) -> Option<T> {
-    section_with(key, value, problems, read)
+    section_with(key, value, problems, &read)
 }
 
 /// Parses the value of `key` with this parser. Like [`section`], it records and removes each bad value.
@@ -186,7 +186,7 @@ pub(crate) fn section_with<T>(
     key: &str,
     value: Value,
     problems: &mut Vec<Problem>,
-    read: fn(&Value) -> Result<T, ReadError>,
+    read: &dyn Fn(&Value) -> Result<T, ReadError>,
 ) -> Option<T> {
     let mut part = None;
     let is_complete = remove_bad_values(key, value, problems, &mut |value| read(value).map(|read| part = Some(read)));

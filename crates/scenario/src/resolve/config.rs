@@ -15,7 +15,7 @@ use splitbrain_engine::faults::declared::Fault;
 
 /// Returns whether the configuration of a protocol has a key.
 pub(super) fn has_key(protocol: &ProtocolType, key: &str) -> bool {
-    let error = catch_panic(|| (protocol.read_config)(&json!({ key: null })).err()).ok().flatten();
+    let error = catch_panic(|| protocol.read_config(&json!({ key: null })).err()).ok().flatten();
     error.is_none_or(|error| Problem::from_serde("", error.inner()).0.kind != ProblemKind::UnknownKey(key.to_owned()))
 }
 
@@ -77,7 +77,7 @@ pub(crate) fn roles_apart(key: &str, file: &ScenarioFile, protocol: &ProtocolTyp
 
     let roles = json!({ "apart": { "proposers": proposers, "acceptors": acceptors, "learners": learners } });
     roles["apart"].get(key)?;
-    catch_panic(|| (protocol.read_config)(&json!({ "roles": roles })).ok()).ok()??;
+    catch_panic(|| protocol.read_config(&json!({ "roles": roles })).ok()).ok()??;
     Some(format!(r#"by default each node has every role; for separate nodes, write "roles": {roles}"#))
 }
 

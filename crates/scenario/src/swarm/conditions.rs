@@ -3,6 +3,7 @@
 use super::{Draws, Swarm, merge, part};
 use crate::apply_override;
 use serde_json::{Value, json};
+use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Chance, Nanos, Span};
 
 impl Swarm {
@@ -46,14 +47,13 @@ impl Swarm {
         let clients = if harness.has_local_clients { self.scenario.file.workload.clients } else { clients };
         set("workload.clients", json!(clients))?;
         set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
-        // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
-        set("workload.operations", json!(1_000_000))?;
         if scale.strains_clients {
             set("workload.timeout", json!(part(pace, 2) * draws.pick("timeout", &[1, 4])))?;
         }
         set("workload.deadline", json!((pace * 100).max(Nanos::from_secs(5))))?;
         let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
         set("workload.think", json!(Span::new(Nanos::ZERO, (scale.think)(think, pace))))?;
+        set("workload.operations", json!((scale.operations)(think, pace)))?;
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
         set("workload.bound", json!(if draws.pick("bound", scale.binds) { clients } else { 0 }))?;
         if scale.has_bursts && self.scenario.file.workload.rate.is_none() && draws.of("bursts").below(4) == 0 {
@@ -72,13 +72,22 @@ impl Swarm {
     }
 }
 
-pub(super) fn network(pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
+pub(super) fn network(
+    pace: Nanos,
+    assumes: Assumptions,
+    draws: &Draws,
+    set: &mut impl FnMut(&str, Value) -> Option<()>,
+) -> Option<()> {
     // A protocol that is slow to suspect a crash can still have short timeouts for single messages.
     let pace = pace.min(Nanos::from_millis(150));
     let longest = draws.pick("latency", &[part(pace, 15), part(pace, 8), part(pace, 40)]);
     set("network.latency", json!({ "uniform": [part(pace, 150), longest] }))?;
-    set("network.loss", json!(draws.pick("loss", &[0, 0, 2, 10].map(percent))))?;
-    set("network.duplication", json!(draws.pick("duplication", &[0, 0, 10].map(percent))))?;
+    if !assumes.no_loss {
+        set("network.loss", json!(draws.pick("loss", &[0, 0, 2, 10].map(percent))))?;
+    }
+    if !assumes.no_duplicates {
+        set("network.duplication", json!(draws.pick("duplication", &[0, 0, 10].map(percent))))?;
+    }
     let sync = draws.pick("sync", &[Nanos::ZERO, part(pace, 150), part(pace, 30)]);
     set("disk.sync", json!(Span::new(Nanos::ZERO, sync)))
 }

@@ -10,6 +10,8 @@ pub struct Scale {
     pub clients: &'static [u32],
     /// Adapts a drawn pause of the clients, given the base timeout.
     pub think: fn(Nanos, Nanos) -> Nanos,
+    /// Returns the number of operations in a run, given that pause and the base timeout.
+    pub operations: fn(Nanos, Nanos) -> u64,
     /// Whether the number of nodes may change.
     pub varies_cluster: bool,
     /// Whether clients may get short timeouts and bad links.
@@ -28,6 +30,8 @@ pub const MODELS: Scale = Scale {
     lengths: &[70, 100],
     clients: &[4, 8, 1, 2, 12],
     think: |drawn, _| drawn,
+    // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
+    operations: |_, _| 1_000_000,
     varies_cluster: true,
     strains_clients: true,
     has_idle_clients: true,
@@ -39,6 +43,13 @@ pub const MODELS: Scale = Scale {
 /// A program was written for one cluster and one kind of client, and each of its steps is slow.
 pub const PROGRAMS: Scale =
     Scale { clients: &[3, 5, 1, 2], think: Nanos::max, varies_cluster: false, strains_clients: false, ..MODELS };
+
+/// A sketch seldom forgets a request, and each step copies its whole state. So quick clients stop early.
+pub const DESIGNS: Scale = Scale {
+    think: MODELS.think,
+    operations: |think, timeout| if think > timeout * 3 { 1_000_000 } else { 60 },
+    ..PROGRAMS
+};
 
 /// The timeouts of real servers are long, so their runs last only a few of them.
 pub const SERVERS: Scale = Scale {

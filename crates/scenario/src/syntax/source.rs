@@ -30,6 +30,9 @@ pub(crate) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError
 /// The path that means standard input.
 pub(crate) const STDIN: &str = "-";
 
+/// What precedes the run in a link to the site.
+pub const LINK_MARK: &str = "#run=";
+
 /// Reads a file, or standard input for `-`, and converts its encoding and line ends. Stops at the length limit, because
 /// a device may never end.
 ///

@@ -44,7 +44,7 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
         overrides.push("expect.blocks=null".to_owned());
     }
     // Some plans need more nodes than the scenario has. The swarm of a model draws their number anyway.
-    let other_sizes = if entry.kind().varies_config { entry.sizes } else { &[] };
+    let other_sizes = if own.plain().kind().varies_config { entry.sizes } else { &[] };
 
     // A plan replaces the faults, but not the bugs that they plant.
     let faults = own.declared().file.faults.iter();

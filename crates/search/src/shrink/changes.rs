@@ -88,7 +88,8 @@ fn fewer_clients(failure: &Failure) -> Vec<ScenarioFile> {
 }
 
 fn fewer_nodes(failure: &Failure) -> Vec<ScenarioFile> {
-    variants(failure, 2..failure.file.nodes.min(12), |file, nodes| file.nodes = nodes)
+    let fewer = (2..failure.file.nodes.min(12)).filter(|_| !failure.is_design);
+    variants(failure, fewer, |file, nodes| file.nodes = nodes)
 }
 
 /// Removes keys, and kinds of operations.

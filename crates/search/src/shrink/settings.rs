@@ -4,7 +4,7 @@ use crate::shrink::Reason;
 use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_faults, variants};
 use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::{BEYOND_BUDGET, Summary};
 use splitbrain_scenario::{NodeKind, Runnable, ScenarioFile, Seed};
@@ -28,6 +28,8 @@ pub struct Failure {
     pub evidence: String,
     /// Whether the nodes run an external program, whose runs are slow.
     pub is_external: bool,
+    /// Whether they are a user's own design, whose settings and size must stay.
+    pub is_design: bool,
 }
 
 impl Failure {
@@ -47,11 +49,14 @@ impl Failure {
             reason,
             evidence,
             is_external: ready.is_external(),
+            is_design: ready.harness().design.is_some(),
         })
     }
 
     pub(super) fn kind(&self) -> NodeKind {
-        NodeKind::without_config(self.is_external)
+        let mut harness = Harness::default();
+        harness.design = self.is_design.then(Default::default);
+        NodeKind::of(self.is_external, &harness)
     }
 
     /// Returns the seed from which the scenario fails.

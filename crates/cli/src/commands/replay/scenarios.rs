@@ -1,0 +1,75 @@
+//! Repeats scenarios and schedules, which have no control.
+
+use super::judgement::judge;
+use super::{Answer, Replayed};
+use crate::shared::control::Searcher;
+use crate::shared::open::{Opened, failing_seed, load, playable};
+use crate::shared::output::Failure;
+use rayon::prelude::*;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::table::count;
+use splitbrain_scenario::{Finished, ScenarioFile, VerdictKind};
+use splitbrain_search::replay::Stored;
+use splitbrain_search::shrink::Reason;
+
+/// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
+pub(super) fn replay_scenario(opened: &Opened, seeds: Option<u64>, searcher: Searcher) -> Result<Replayed, Failure> {
+    let (ready, file) = (&*opened.ready, &opened.scenario.file);
+    let seed = failing_seed(opened, None).unwrap_or_default();
+    let finished = ready.run(seed, false);
+    playable(&opened.scenario, &finished)?;
+
+    if let Some(check) = file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled")) {
+        let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
+        let stored = Stored { ready, load, seed, check, evidence: None, struck: None, control: None };
+        return Ok(judge(searcher, &stored, &finished, seeds, None));
+    }
+
+    // It names no failure, so any counts.
+    let first = outcome(&finished, file);
+    let others = seeds.filter(|_| file.schedule.is_none() && first.answer != Answer::StillFails).unwrap_or(0);
+    let news = |step: u64| {
+        let seed = seed.wrapping_add(step + 1);
+        let run = ready.run(seed, false);
+        let other = Some(outcome(&run, file)).filter(|it| it.answer == Answer::StillFails)?;
+        let details = format!("{}; seed {seed} shows it", other.details);
+        Some(Replayed { details, runs: step + 2, digest: first.digest.clone(), ..other })
+    };
+    let failing = searcher.pool.install(|| (0..others).into_par_iter().find_map_first(news));
+    Ok(failing.unwrap_or_else(|| match others {
+        0 => first,
+        _ => {
+            let details = format!("{}; no failure in {}", first.details, count(others, "other seed"));
+            Replayed { details, runs: others + 1, ..first }
+        }
+    }))
+}
+
+/// Judges one run of a scenario that expects no failure.
+fn outcome(run: &Finished, file: &ScenarioFile) -> Replayed {
+    let (check, evidence) = Reason::of(&run.summary, &file.expect).map(|(reason, why)| (reason.check, why)).unzip();
+    let (answer, state) = match run.verdict.kind {
+        _ if check.is_some() => (Answer::StillFails, "fails"),
+        VerdictKind::Pass => (Answer::Fixed, "does not fail"),
+        VerdictKind::Vacuous => (Answer::CannotTell, "cannot tell"),
+        VerdictKind::Undecided => (Answer::CannotTell, "is undecided"),
+        _ => (Answer::StillFails, "misses an expectation"),
+    };
+    let details = evidence.or(run.verdict.reasons.first().cloned()).unwrap_or_else(|| "all checks hold".to_owned());
+    Replayed { answer, state, details, ..Replayed::of_run(run, check) }
+}
+
+/// Answers for a schedule that no longer fails after an edit of its script. A wrong repair can have that effect.
+pub(super) fn after_edit(opened: &Opened, script: &str) -> Option<Replayed> {
+    let file = &opened.scenario.file;
+    let run = file.schedule.as_ref().map(|_| opened.ready.run(0, false))?;
+    let what = match &run.summary.ending {
+        Ending::Unplayable(line) => format!("the script no longer takes these steps: {}", line.why),
+        _ if Reason::of(&run.summary, &file.expect).is_some() => return None,
+        _ => "these steps pass now, but others may fail".to_owned(),
+    };
+
+    let details = format!("{what}; `{} hunt {}` tries others", program(), quoted_path(script));
+    Some(Replayed { details, ..Replayed::of_run(&run, file.expect.violates.clone()) })
+}

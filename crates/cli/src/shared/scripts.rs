@@ -1,0 +1,58 @@
+//! Compares the script that a stored run carries with the file that it came from.
+
+use crate::shared::link::is_link;
+use crate::shared::output::warn_once;
+use serde_json::{Value, json};
+use splitbrain_report::run::{program, quoted_path};
+use splitbrain_scenario::design::{SCRIPT, ScriptFile};
+use splitbrain_scenario::{Scenario, json_of};
+use std::path::Path;
+
+/// Returns the script as it is now: at its recorded path, or else next to the stored run.
+fn current(carried: &ScriptFile, stored_at: &Path) -> Option<ScriptFile> {
+    let recorded = Path::new(&carried.file);
+    let paths = [recorded.to_owned(), stored_at.with_file_name(recorded.file_name()?)];
+    // A stored run can come from anybody, and must not make us read anything but a script.
+    let path = paths.iter().find(|path| path.is_file() && ScriptFile::is_named_by(&carried.file))?;
+    ScriptFile::read(path).ok()
+}
+
+/// Warns if a run ignores the user's edits.
+pub(crate) fn warn_if_edited(scenario: &Scenario) {
+    let Some(carried) = ScriptFile::in_scenario(&scenario.file).filter(|_| !is_link(&scenario.origin)) else { return };
+    let Some(now) = current(&carried, Path::new(&scenario.origin)) else { return };
+    if now.source != carried.source && now.file != scenario.origin {
+        let (origin, replay) = (&scenario.origin, format!("{} replay {}", program(), quoted_path(&scenario.origin)));
+        warn_once(format!(
+            "{origin} runs its own copy of {}, which has changed since: `{replay}` tests the file",
+            now.file
+        ));
+    }
+}
+
+/// A stored run that `replay` has brought up to date.
+pub(crate) struct Updated {
+    pub text: String,
+    /// Clauses that say which script it has.
+    pub remark: String,
+    /// The path of the script, if it has been edited.
+    pub edited: Option<String>,
+}
+
+/// Puts the current script into a failure file or a scenario, because only that can have been fixed.
+pub(crate) fn with_current_script(text: &str, path: &Path) -> Option<Updated> {
+    let mut stored: Value = json_of(text).ok()?;
+    let scenario = if stored.get("protocol").is_some() { &mut stored } else { stored.get_mut("scenario")? };
+    let script = scenario.get_mut("config")?.get_mut(SCRIPT)?;
+    let carried: ScriptFile = serde_json::from_value(script.clone()).ok()?;
+
+    let (remark, edited) = match current(&carried, path) {
+        None => (format!("; `{}` is not here, so the stored copy has run", carried.file), None),
+        Some(now) if now.source == carried.source => return None,
+        Some(now) => {
+            *script = json!(now);
+            (format!("; `{}` differs from the recorded file", now.file), Some(now.file))
+        }
+    };
+    Some(Updated { text: format!("{stored:#}\n"), remark, edited })
+}

@@ -1,0 +1,74 @@
+//! Makes a cluster a protocol, which has scenarios and every command.
+
+use crate::host::{Config, Host, Written};
+use crate::properties::Seen;
+use crate::{Actor, Cluster};
+use serde_json::json;
+use splitbrain_core::interned::intern;
+use splitbrain_core::node::actor::Design;
+use splitbrain_registry::{Entry, defined_entry};
+use splitbrain_scenario::apply_override;
+use std::sync::Arc;
+
+/// A mistake in a scenario: the key of `config`, and a sentence.
+pub type Mistake = (&'static str, String);
+
+/// Creates the entry of a protocol whose cluster depends on the `config` of the scenario.
+pub fn entry_of<A: Actor>(
+    name: &'static str,
+    cluster_for: impl Fn(&Written) -> Result<Cluster<A>, Mistake> + Send + Sync + 'static,
+) -> Entry {
+    defined_entry::<Host<A>>(name, move |config| match cluster_for(&config.written) {
+        Ok(cluster) => cluster.define(config),
+        Err(mistake) => config.mistake = Some(mistake),
+    })
+}
+
+#[doc(hidden)]
+impl<A: Actor> Cluster<A> {
+    /// See `actor_entry`.
+    #[track_caller]
+    pub fn into_entry(self, name: &'static str) -> Entry {
+        let usual = self.usual_scenario(name).unwrap_or_else(|why| panic!("`{name}` cannot be registered: {why}"));
+        let (nodes, operations) = (self.setup.nodes, self.setup.shape.operations());
+
+        let mut entry = entry_of(name, move |written| match written {
+            Written { script: Some(_), .. } => Err(("script", format!("`{name}` is written in Rust"))),
+            Written { settings, .. } => match settings.keys().next() {
+                Some(key) => Err((intern(key), format!("`{name}` has no settings"))),
+                None => Ok(self.clone()),
+            },
+        });
+        entry.sizes = vec![nodes].leak();
+        entry.family.operations = operations;
+        entry.usual_scenario = Some(Arc::new(usual));
+        entry
+    }
+
+    /// Checks the options, and returns the scenario that they describe.
+    pub fn usual_scenario(&self, protocol: &str) -> Result<serde_json::Value, String> {
+        let setup = &self.setup;
+        setup.check()?;
+
+        let about = format!("A cluster runs {protocol} with its default settings");
+        let mut scenario = json!({ "about": about, "protocol": protocol, "nodes": setup.nodes });
+        if setup.shape.base_timeout > crate::shape::Shape::default().base_timeout {
+            scenario["run"] = json!({ "for": setup.shape.base_timeout * 100 });
+        }
+        for change in setup.plan.iter().map(|plan| format!("plan={plan}")).chain(setup.overrides.clone()) {
+            apply_override(&mut scenario, &change).map_err(|problem| problem.to_string())?;
+        }
+        Ok(scenario)
+    }
+
+    fn define(&self, config: &mut Config<A>) {
+        let design = Design {
+            properties: self.setup.properties.clone(),
+            assumes: self.setup.assumes,
+            has_store: self.setup.shape.has_store,
+            has_constraint: self.constraint.is_some(),
+        };
+        config.rules = Arc::new(self.rules(&|_| true, &Seen::new(design.properties.len())));
+        config.design = Some(design);
+    }
+}

@@ -1,0 +1,156 @@
+//! The oracle of actors. It keeps a copy of each node, and calls the properties.
+
+use crate::family::{Actors, Copied, Ignored, Source};
+use crate::properties::{Kind, Rules, failure_of};
+use crate::{Actor, Nodes};
+use splitbrain_core::node::{NodeId, SortedSet};
+use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, ensure};
+use splitbrain_core::spec::sometimes::{PropertyKind, Sometimes};
+use std::cell::RefCell;
+use std::sync::Arc;
+
+/// The check that reports panics. A script that fails violates it too.
+pub(crate) const NO_PANIC: &str = "no-panic";
+
+/// What precedes the states of the nodes in the evidence against an `always` property.
+pub(crate) const FALSE_WITH: &str = "it is false with ";
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct Observer<A> {
+    nodes: Nodes<A>,
+    /// The nodes that have not had their first start. While there are any, the cluster has no state to check.
+    unstarted: SortedSet<NodeId>,
+    /// The rules, which the first start brings.
+    rules: Ignored<Option<Arc<Rules<A>>>>,
+    /// The places of the properties that the scenario leaves out.
+    excepted: Ignored<Vec<usize>>,
+    /// Those of the `sometimes` properties that have held.
+    held: Ignored<Vec<usize>>,
+    /// Those of the `eventually` properties that have held since the faults ended. `None` before that, and in the
+    /// exhaustive search.
+    reached: Ignored<RefCell<Option<Vec<usize>>>>,
+}
+
+impl<A: Actor> Observer<A> {
+    fn receive(&mut self, id: NodeId, Copied { actor, from }: &Copied<A>, results: &CheckResults) {
+        if let Source::Start(Ignored(rules)) = from {
+            let excepted = rules.checks.iter().filter(|check| results.is_excepted(check.property.name));
+            self.excepted = Ignored(excepted.map(|check| check.place).collect());
+            self.rules = Ignored(Some(rules.clone()));
+            self.unstarted.remove(&id);
+        }
+
+        // Copies that nobody reads would only take the memory of the exhaustive search.
+        if self.rules.0.as_ref().is_none_or(|rules| !rules.checks.is_empty()) {
+            let copies = if *from == Source::Disk { &mut self.nodes.disks } else { &mut self.nodes.memories };
+            copies[id.index()] = Some(actor.clone());
+        }
+    }
+
+    /// Returns the message of a property that has failed to give a result.
+    fn check(&mut self, results: &mut CheckResults) -> Result<(), String> {
+        let Some(rules) = self.rules.0.as_ref().filter(|_| self.unstarted.is_empty()) else { return Ok(()) };
+        let counted = |kind| rules.of_kind(kind).filter(|check| !self.excepted.0.contains(&check.place));
+
+        for check in counted(Kind::Always) {
+            let evidence = || format!("{FALSE_WITH}{}", self.nodes.describe());
+            results.check_own(check.property.name, ensure((check.holds)(&self.nodes)?, evidence));
+        }
+
+        // A condition about all nodes would otherwise be met just because the nodes that fail it are down.
+        for check in counted(Kind::Sometimes).filter(|_| self.nodes.all_up()) {
+            if self.held.0.contains(&check.place) {
+                continue;
+            }
+            results.check_own(check.property.name, Ok(()));
+            if (check.holds)(&self.nodes)? {
+                self.held.0.push(check.place);
+                results.note_reached(check.property.name);
+                rules.seen.note_held(check.place);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the nodes without those that have failed for good, which cannot catch up.
+    fn only(&self, survivors: &[bool]) -> Nodes<A> {
+        let mut nodes = self.nodes.clone();
+        for (memory, survives) in nodes.memories.iter_mut().zip(survivors) {
+            memory.take_if(|_| !survives);
+        }
+        nodes
+    }
+}
+
+impl<A: Actor> Oracle<Actors<A>> for Observer<A> {
+    fn new(nodes: u32) -> Self {
+        let nothing = vec![None; nodes as usize];
+        Observer {
+            nodes: Nodes { memories: nothing.clone(), disks: nothing },
+            unstarted: NodeId::all(nodes).collect(),
+            rules: Ignored(None),
+            excepted: Ignored(Vec::new()),
+            held: Ignored(Vec::new()),
+            reached: Ignored(RefCell::new(None)),
+        }
+    }
+
+    fn observe(&mut self, seen: &Observed<Actors<A>>, results: &mut CheckResults) {
+        match seen {
+            Observed::Fact(id, Copied { from: Source::Failure(why), .. }) => {
+                return results.fail_own(NO_PANIC, format!("{id} {why}"));
+            }
+            Observed::Fact(id, copied) => self.receive(*id, copied, results),
+            Observed::Crashed(id) => self.nodes.memories[id.index()] = None,
+            // The copies that a damaged disk still holds follow one by one, so these states are not real.
+            Observed::Lost(id) => return self.nodes.disks[id.index()] = None,
+            Observed::Holds(id, copied) => return self.receive(*id, copied, results),
+            Observed::Asked(..) | Observed::Answered(..) | Observed::Restarted(_) => return,
+        }
+        if let Err(why) = self.check(results) {
+            results.fail_own(NO_PANIC, why);
+        }
+    }
+
+    fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {
+        // The cluster has settled, so all of these have held.
+        for check in self.rules.0.iter().flat_map(|rules| rules.of_kind(Kind::Eventually)) {
+            results.check_own(check.property.name, Ok(()));
+        }
+    }
+
+    fn sometimes(&self) -> Sometimes {
+        let mut all = Sometimes::default();
+        for check in self.rules.0.iter().flat_map(|rules| rules.of_kind(Kind::Sometimes)) {
+            if !self.excepted.0.contains(&check.place) {
+                let has_held = self.held.0.contains(&check.place);
+                all.note_property(check.property.name, PropertyKind::Sometimes, has_held.then_some(true));
+            }
+        }
+        all
+    }
+
+    fn begin_bound(&mut self) {
+        self.reached.0.get_mut().get_or_insert_default();
+    }
+
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        let Some(rules) = &self.rules.0 else { return Ok(()) };
+        let nodes = self.only(survivors);
+        let mut reached = self.reached.0.borrow_mut();
+
+        // The properties need not hold at the same moment, so each one is looked at even if another is missing.
+        let mut missing = None;
+        for check in rules.of_kind(Kind::Eventually).filter(|check| !self.excepted.0.contains(&check.place)) {
+            if reached.as_ref().is_some_and(|places| places.contains(&check.place)) {
+                continue;
+            }
+            if !(check.holds)(&nodes)? {
+                missing = missing.or(Some(check));
+            } else if let Some(places) = reached.as_mut() {
+                places.push(check.place);
+            }
+        }
+        missing.map_or(Ok(()), |check| Err(failure_of(&check.property)))
+    }
+}
