@@ -1,5 +1,5 @@
 //! Prepares what `src/cli.rs` builds into the program: the commit, and the files in `scenarios/` and
-//! `examples/servers/`, and the projects in `examples/projects/`.
+//! `examples/servers/`, the projects in `examples/projects/`, and the scripts in `examples/scripts/`.
 
 use std::path::Path;
 use std::process::Command;
@@ -48,11 +48,13 @@ fn list_scenarios() -> io::Result<()> {
     println!("cargo::rerun-if-changed=scenarios");
     println!("cargo::rerun-if-changed=examples/servers");
     println!("cargo::rerun-if-changed=examples/projects");
+    println!("cargo::rerun-if-changed=examples/scripts");
 
     let mut paths = Vec::new();
     collect("scenarios", &mut paths)?;
     collect("examples/servers", &mut paths)?;
     collect("examples/projects", &mut paths)?;
+    collect("examples/scripts", &mut paths)?;
     paths.sort();
 
     let mut table = String::from("&[\n");
@@ -75,7 +77,7 @@ fn collect(folder: &str, paths: &mut Vec<String>) -> io::Result<()> {
         let path = format!("{folder}/{name}");
         if Path::new(&path).is_dir() {
             collect(&path, paths)?;
-        } else if [".json", ".py", ".sh"].iter().any(|extension| name.ends_with(extension)) {
+        } else if [".json", ".py", ".sh", ".js", ".d.ts"].iter().any(|extension| name.ends_with(extension)) {
             paths.push(path);
         }
     }

@@ -35,6 +35,8 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
 
     let built_in = built_in().iter().map(Entry::unwrapped).collect();
     let mut entries = [built_in, native_entries(), splitbrain_servers::entries()].concat();
+    #[cfg(feature = "scripts")]
+    entries.push(splitbrain_script::entry());
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
     entries.extend(own.iter().map(Entry::unwrapped));
 

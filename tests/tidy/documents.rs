@@ -167,7 +167,7 @@ fn documents_name_files_that_exist() {
 }
 
 /// A block with any other label, or with none, is treated as Rust. A new label thus cannot hide code from the compiler.
-const OTHER_LANGUAGES: &[&str] = &["c", "console", "go", "json", "python", "sh", "text", "toml", "yaml"];
+const OTHER_LANGUAGES: &[&str] = &["c", "console", "go", "js", "json", "python", "sh", "text", "toml", "yaml"];
 
 fn rust_blocks(text: &str) -> Vec<&str> {
     let blocks = text.split("```").skip(1).step_by(2).filter_map(|block| block.split_once('\n'));

@@ -167,7 +167,7 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
 }
 
 /// The options and the results of a run are values. These files keep something else per thread.
-const THREAD_LOCALS: [&str; 5] = [
+const THREAD_LOCALS: [&str; 6] = [
     // Two default methods call each other, and a node may implement neither.
     "crates/core/src/node/deprecated.rs",
     // A panic hook has no arguments of ours.
@@ -175,6 +175,8 @@ const THREAD_LOCALS: [&str; 5] = [
     // Two caches of pure functions.
     "crates/protocols/placement/src/hash_ring/surveys.rs",
     "crates/protocols/stores/src/dynamo/membership.rs",
+    // The interpreters, which are expensive to create. Each run gets a new instance of its script.
+    "crates/script/src/interpreter.rs",
     // The core to which the thread is bound.
     "crates/supervisor/src/pin.rs",
 ];

@@ -1,0 +1,199 @@
+
+// Runs the top of a script, and then its functions. `interpreter.rs` calls the object `host`.
+
+/** @type {() => (code: string) => any} Runs the top of the script, and returns a function that evaluates code there. */
+let script;
+/** @type {Definition[] | undefined} The arguments of `protocol`, while the top is running. */
+let defined;
+/** The names of the script's globals, and of those among them that can be assigned to. */
+let [globals, variables] = [/** @type {string[]} */ ([]), /** @type {string[]} */ ([])];
+
+/** @param {unknown} written */
+function protocol(written) {
+  if (defined?.length !== 0) throw new Error("a script calls `protocol` once, and not in a handler");
+  defined.push(new Definition(written));
+}
+
+function runTop() {
+  defined = [];
+  try {
+    const evaluate = script();
+    if (typeof evaluate !== "function") throw new Error("a script cannot `return` outside of a function");
+    if (defined.length === 0) throw new Error("the script defines no protocol: expected a call `protocol({ … })`");
+    return { evaluate, definition: defined[0] };
+  } finally {
+    defined = undefined;
+  }
+}
+
+/** @param {(code: string) => any} evaluate */
+function findGlobals(evaluate) {
+  const works = (/** @type {string} */ code) => {
+    try {
+      return evaluate(code) !== false;
+    } catch {
+      return false;
+    }
+  };
+  const isOwn = (/** @type {string} */ word) =>
+    // Only a name can be a parameter.
+    works(`(${word}) => 0`) && works(`${word}, true`) &&
+    !(word in globalThis && works(`Object.is(${word}, globalThis.${word})`));
+
+  globals = [...new Set(source.match(/[\p{ID_Start}_$][\p{ID_Continue}$]*/gu))].filter(isOwn);
+  variables = globals.filter((name) => works(`${name} = ${name}, true`));
+}
+
+/** The script after its top has run. */
+class Instance {
+  constructor() {
+    const { evaluate, definition } = runTop();
+    this.definition = definition;
+    /** @type {() => unknown[]} */
+    this.readVariables = evaluate(`() => [${variables}]`);
+    this.firstValues = this.readVariables();
+    freezeAll([definition.written, ...evaluate(`[${globals}]`)]);
+  }
+
+  checkVariables() {
+    const values = this.readVariables();
+    for (let index = 0; index < values.length; index++) {
+      if (Object.is(values[index], this.firstValues[index])) continue;
+
+      const name = variables[index];
+      const why = `the global variable \`${name}\` has changed. All nodes share it, and it survives crashes: ` +
+        "keep it in the state of the node";
+      const declaration = new RegExp(`(?<=\\b(let|var|function)\\b.*)(?<![\\w$])${literally(name)}(?![\\w$])`);
+      throw Object.assign(new Error(why), { placeInScript: placeOf(declaration) });
+    }
+  }
+}
+
+/** @type {number | undefined} The index of the node whose message is being handled. */
+let sender;
+/** @type {Instance} */
+let instance;
+/** @type {Cluster} */
+let cluster;
+
+/**
+ * @param {number} index
+ * @param {boolean} isRepeat Whether to take it from a new instance.
+ */
+function functionAt(index, isRepeat) {
+  return (isRepeat ? runTop() : instance).definition.functions[index];
+}
+
+/**
+ * A copy would have the value of a getter, and lose its code.
+ * @param {any} value
+ * @param {string} path
+ */
+function checkGetters(value, path, seen = new Set()) {
+  if (!isPlainObject(value) || seen.has(value) || seen.size > 100) return;
+  seen.add(value);
+  for (const [key, { get, value: part }] of Object.entries(Object.getOwnPropertyDescriptors(value)).slice(0, 100)) {
+    const why = "found a getter, expected a function outside of the state";
+    if (get) throw new Error(`\`${path}.${key}\` cannot be copied: ${why}`);
+    checkGetters(part, `${path}.${key}`, seen);
+  }
+}
+
+/**
+ * @param {Function} start
+ * @param {Cx} cx
+ */
+function started(start, cx) {
+  const state = start(cx);
+  checkArgument(isPlainObject(state), "the result of `start`", state, "the state of the node, as a plain object");
+  checkGetters(state, "node");
+  return state;
+}
+
+/**
+ * An arrow function may return anything by accident, but a whole state is meant to replace the old one.
+ * @param {any} result
+ * @param {object} state
+ */
+function checkResult(result, state) {
+  if (result === state || !isPlainObject(result)) return;
+  const keys = Object.keys(state);
+  if (keys.length > 0 && keys.every((key) => key in result)) {
+    throw new Error("a handler returns no new state: change the fields of its first argument");
+  }
+}
+
+/** @param {unknown} result */
+function verdict(result) {
+  instance.checkVariables();
+  checkArgument(typeof result === "boolean", "its result", result, "true or false");
+  return result;
+}
+
+/** Ends a property that asks for the disks before it has them. */
+const NEEDS_DISKS = Symbol();
+
+const host = {
+  unpack,
+  freeze,
+  arrayPrototype: Array.prototype,
+  toSet: (/** @type {unknown[]} */ items) => new Set(items),
+  toMap: (/** @type {[unknown, unknown][]} */ entries) => new Map(entries),
+
+  /** @type {(code: typeof script, text: string) => string} */
+  load(code, text) {
+    [script, source] = [code, text];
+    const { evaluate, definition } = runTop();
+    findGlobals(evaluate);
+    const description = definition.describe();
+    return JSON.stringify({ ...description, slips: slips(new Cluster(definition.roles, 1, "{}").contextOf(0)) });
+  },
+
+  /** @type {(size: number, settings: string) => void} */
+  prepare(size, settings) {
+    instance = new Instance();
+    if (cluster?.ids.length !== size || JSON.stringify(cluster.settings) !== settings) {
+      cluster = new Cluster(instance.definition.roles, size, settings);
+    }
+  },
+
+  /**
+   * @type {(index: number, isRepeat: boolean, node: number, from?: number, state?: object, argument?: any) => object}
+   */
+  handle(index, isRepeat, node, from, state, argument) {
+    const [handler, cx] = [functionAt(index, isRepeat), cluster.contexts[node] ??= cluster.contextOf(node)];
+    const given = argument ?? (from === undefined || argument === null ? argument : {});
+    sender = from;
+    isInHandler = true;
+    try {
+      if (state === undefined) state = started(handler, cx);
+      else checkResult(handler(state, given, cx), state);
+    } finally {
+      isInHandler = false;
+    }
+    instance.checkVariables();
+    return /** @type {object} */ (state);
+  },
+
+  /** @type {(index: number, isRepeat: boolean, memories: unknown[], disks?: unknown[]) => unknown} */
+  holds(index, isRepeat, memories, disks) {
+    const rest = {
+      settings: cluster.settings,
+      get saved() {
+        if (!disks) throw NEEDS_DISKS;
+        return cluster.listed(disks);
+      },
+    };
+    try {
+      return verdict(functionAt(index, isRepeat)(cluster.listed(memories), rest));
+    } catch (error) {
+      if (error === NEEDS_DISKS) return undefined;
+      throw error;
+    }
+  },
+
+  /** @type {(index: number, isRepeat: boolean, state: object) => unknown} */
+  isWithin: (index, isRepeat, state) => verdict(functionAt(index, isRepeat)(state)),
+};
+
+buildSandbox({ protocol });
