@@ -29,6 +29,10 @@ needs_java() { from_debian has_java default-jdk-headless; }
 has_browser() { type -P chromium-headless-shell || type -P chromium || type -P chromium-browser || type -P google-chrome; }
 needs_browser() { from_debian has_browser chromium-headless-shell fonts-dejavu-core; }
 
+# QuickJS is written in C, and gcc cannot compile it to WebAssembly.
+has_clang() { type -P clang llvm-ar; }
+needs_clang() { from_debian has_clang clang llvm; }
+
 has_script() { type -P script; }
 needs_script() { from_debian has_script bsdutils; }
 

@@ -80,3 +80,10 @@ from_debian() {
     retry as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
     "$check" >/dev/null || fail "$* did not provide what \`$check\` looks for"
 }
+
+# Prepares Cargo for the simulator of the site. The program needs only the C compiler that links it.
+for_webassembly() {
+    needs_target wasm32-unknown-unknown
+    type -P clang llvm-ar >/dev/null || fail "the interpreter of scripts needs clang and llvm-ar for WebAssembly"
+    export CC_wasm32_unknown_unknown=clang AR_wasm32_unknown_unknown=llvm-ar CARGO_TARGET_DIR="$PWD/target/cross"
+}

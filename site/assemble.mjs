@@ -1,10 +1,22 @@
-// Writes the page of the site, and its catalog of lessons and scenarios: `node site/assemble.mjs FOLDER`.
+// Writes the page of the site, and its catalog of lessons, scripts and scenarios: `node site/assemble.mjs FOLDER`.
 
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { load } from "./load.mjs";
 
-const LESSONS = ["raft", "paxos", "two-phase-commit", "hash-ring", "hash-table"];
+const LESSONS = ["raft", "paxos", "two-phase-commit", "hash-ring", "hash-table", "repair"];
+/** The titles of the scripts, in the order of the site. */
+const SCRIPTS = {
+  election: "An election",
+  saga: "A saga",
+  abd: "The ABD register",
+  paxos: "Paxos",
+  "two-phase-commit": "Two-phase commit",
+};
+/** The protocols that come first in the menu. */
+const FIRST = ["raft", "paxos", "two-phase-commit", "hash-ring", "hash-table"];
+/** In characters. */
+const TITLE_MAX = 90;
 
 const site = process.argv[2];
 const { page, protocols } = await load(site);
@@ -19,16 +31,51 @@ const head = `<meta http-equiv="Content-Security-Policy" content="${policy}">\n<
 writeFileSync(`${site}/index.html`, html.replace("<title>", head));
 
 const read = (/** @type {string} */ path) => readFileSync(path, "utf8");
-const lessons = LESSONS.map((name) => ({ name, ...JSON.parse(read(`site/lessons/${name}.json`)) }));
+const scripts = Object.entries(SCRIPTS).map(([name, title]) => {
+  // The site has no file of types.
+  return { name, title, text: read(`examples/scripts/${name}.js`).replace(/^\/\/\/ <reference .*\n/, "") };
+});
 
-/** @type {Record<string, string>} */
-const examples = {};
-for (const protocol of protocols()) {
+/**
+ * Returns the script of a lesson: one of the site, with some of its lines replaced.
+ * @param {{ name: string, replace: [string, string][] }} wanted
+ */
+function scriptOf({ name, replace }) {
+  const script = scripts.find((each) => each.name === name);
+  if (!script) throw new Error(`unknown script \`${name}\``);
+
+  let { text } = script;
+  for (const [from, to] of replace) {
+    if (!text.includes(from)) throw new Error(`${name}.js no longer has \`${from}\``);
+    text = text.replace(from, to);
+  }
+  return { ...script, text };
+}
+
+const lessons = LESSONS.map((name) => {
+  const lesson = JSON.parse(read(`site/lessons/${name}.json`));
+  return { name, ...lesson, script: lesson.script && scriptOf(lesson.script) };
+});
+
+/**
+ * Returns the sentence of a scenario, or its beginning.
+ * @param {string} text
+ */
+function titleOf(text) {
+  /** @type {string} */
+  const about = JSON.parse(/"about":\s*("(?:[^"\\]|\\.)*")/.exec(text)?.[1] ?? "");
+  return about.length <= TITLE_MAX ? about : `${about.slice(0, about.lastIndexOf(" ", TITLE_MAX))}…`;
+}
+
+const examples = [];
+for (const protocol of new Set([...FIRST, ...protocols()])) {
   const files = readdirSync(`scenarios/${protocol}`, { recursive: true, encoding: "utf8" });
-  for (const file of files.filter((name) => name.endsWith(".json")).sort()) {
-    const text = read(`scenarios/${protocol}/${file}`);
+  const depth = (/** @type {string} */ file) => file.split("/").length;
+  for (const file of files.filter((name) => name.endsWith(".json")).sort().sort((a, b) => depth(a) - depth(b))) {
+    const [text, name] = [read(`scenarios/${protocol}/${file}`), `${protocol}/${file.slice(0, -".json".length)}`];
+    const group = name.split("/").slice(0, -1).join(": ").replace("bugs", "planted bugs");
     // A schedule leaves nothing to intervene in.
-    if (!text.includes('"schedule"')) examples[`${protocol}/${file.slice(0, -".json".length)}`] = text;
+    if (!text.includes('"schedule"')) examples.push({ name, group, title: titleOf(text), text });
   }
 }
-writeFileSync(`${site}/catalog.json`, JSON.stringify({ lessons, examples }));
+writeFileSync(`${site}/catalog.json`, JSON.stringify({ lessons, scripts, examples }));

@@ -22,6 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/prepare
+      - run: sudo apt-get update && sudo apt-get install --yes clang llvm
       - run: site/build
       - run: node site/digests.mjs target/site
       - uses: actions/upload-pages-artifact@v5

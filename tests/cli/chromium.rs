@@ -27,7 +27,10 @@ pub fn options(profile: &Path) -> Vec<String> {
     all.chain([format!("--user-data-dir={}", profile.display())]).collect()
 }
 
-/// A page of 1366 by 768 pixels. An exception in its scripts fails the test.
+/// The usual width and height of a page, in pixels.
+pub const DESK: [u32; 2] = [1366, 768];
+
+/// A page in a browser. An exception in its scripts fails the test.
 pub struct Tab {
     browser: Child,
     answers: BufReader<ChildStdout>,
@@ -38,6 +41,10 @@ pub struct Tab {
 
 impl Tab {
     pub fn open(url: &str) -> Tab {
+        Tab::of_size(url, DESK)
+    }
+
+    pub fn of_size(url: &str, [width, height]: [u32; 2]) -> Tab {
         let folder = tempfile::tempdir().unwrap();
         let mut shell = Command::new("sh");
         shell.args(["-c", r#"exec "$@" --remote-debugging-pipe 3<&0 4>&1 >/dev/null 2>&1"#, "sh"]).arg(program());
@@ -52,7 +59,7 @@ impl Tab {
         tab.session =
             Some(tab.call("Target.attachToTarget", json!({ "targetId": target, "flatten": true }))["sessionId"].take());
 
-        let size = json!({ "width": 1366, "height": 768, "deviceScaleFactor": 1, "mobile": false });
+        let size = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < height });
         tab.call("Emulation.setDeviceMetricsOverride", size);
         tab.call("Runtime.enable", json!({}));
         tab.call("Page.enable", json!({}));

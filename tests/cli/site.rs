@@ -2,7 +2,6 @@
 
 use crate::chromium::Tab;
 use crate::{file, splitbrain};
-use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use serde_json::json;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
@@ -10,7 +9,7 @@ use std::path::Path;
 
 /// Serves the site on loopback until the tests end, and returns its address.
 #[expect(clippy::disallowed_methods, reason = "the threads serve files, and run no simulation")]
-fn serve() -> String {
+pub fn serve() -> String {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = format!("http://{}/", listener.local_addr().unwrap());
     std::thread::spawn(move || {
@@ -37,9 +36,7 @@ fn serve() -> String {
 }
 
 fn link(content: &[u8]) -> String {
-    let mut packed = flate2::write::ZlibEncoder::new(Vec::new(), flate2::Compression::best());
-    packed.write_all(content).unwrap();
-    format!("{}#run={}", serve(), BASE64_URL_SAFE_NO_PAD.encode(packed.finish().unwrap()))
+    serve() + &crate::scripts::fragment(content)
 }
 
 fn link_to(scenario: &str) -> String {
@@ -47,169 +44,15 @@ fn link_to(scenario: &str) -> String {
 }
 
 impl Tab {
-    fn lesson(name: &str) -> Tab {
-        let mut tab = Tab::open(&format!("{}#lesson={name}", serve()));
-        tab.evaluate("speed.value = '0.03'");
-        tab
-    }
-
-    fn select(&mut self, id: &str, value: &str) {
+    pub fn select(&mut self, id: &str, value: &str) {
         self.evaluate(&format!("byId('{id}').value = '{value}'; byId('{id}').dispatchEvent(new Event('change'))"));
         self.wait_for("!document.body.dataset.busy");
     }
 
-    fn ask(&mut self, node: &str, request: &str) {
-        self.choose(&format!("[data-node={node}] circle"), &format!("request {node} {request}"));
-    }
-
-    /// Waits until the step is done, and goes on.
-    fn next(&mut self, result: &str) {
-        self.wait_for("!byId('lesson-next').hidden");
-        assert!(self.text("#lesson-result").contains(result), "{}", self.text("#lesson"));
-        self.click("#lesson-next");
-    }
-
-    /// The challenge must be open before its last intervention, and solved after it.
-    fn solve(&mut self, check: &str, last: impl FnOnce(&mut Tab)) {
-        assert!(self.text("#lesson-title").ends_with("Challenge") && self.text("#lesson-result").is_empty());
-        last(self);
-        let solved = format!("Solved. You have broken a guarantee: {check}.");
-        assert!(self.text("#lesson-result").starts_with(&solved));
-    }
-
-    fn run_edited(&mut self, scenario: &str) {
+    pub fn run_edited(&mut self, scenario: &str) {
         self.evaluate(&format!("byId('editor-text').value = {}", json!(scenario)));
         self.click("#editor-run");
     }
-}
-
-#[test]
-#[ignore = "needs the site and Chromium"]
-fn the_lesson_on_raft() {
-    let mut tab = Tab::lesson("raft");
-    let running = "[...document.querySelectorAll('.timer')]\
-                   .filter((arc) => parseFloat(arc.getAttribute('stroke-dasharray')) > 0).length";
-    assert!(tab.evaluate(running) == 5 && tab.texts(".message").is_empty() && tab.text("#play") == "Play");
-
-    tab.tell("timeout", "n2");
-    tab.wait_for("!byId('lesson-next').hidden");
-    tab.go_to(20);
-    assert_eq!([tab.texts(".votes .granted").len(), tab.texts(".votes .open").len()], [1, 4]);
-    assert_eq!(tab.texts(".message.yes text"), ["Vote: yes"; 4]);
-    tab.photograph("lesson-raft");
-    if std::env::var_os("UPDATE_SCREENSHOT").is_some() {
-        std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/lesson.png"), tab.screenshot()).unwrap();
-    }
-
-    tab.go_to(30);
-    tab.next("majority");
-    tab.ask("n2", "put k1 5");
-    tab.next("committed");
-    tab.tell("crash", "n2");
-    tab.next("higher term");
-    assert_eq!((tab.nodes("leader").len(), tab.nodes("down")), (1, vec!["n2".to_owned()]));
-    tab.tell("restart", "n2");
-    tab.next("follows");
-
-    tab.choose("[data-link='n1 n4'] .reach", "cut n1 n4");
-    tab.choose("[data-link='n2 n3'] .reach", "cut n2 n3");
-    tab.solve("election-safety", |tab| tab.tell("timeout", "n1"));
-    assert_eq!((tab.nodes("leader").len(), tab.texts(".node.violates").len()), (2, 1));
-
-    tab.select("language", "zh");
-    assert!(tab.text("#lesson-result").starts_with("挑战成功"));
-    tab.photograph("lesson-solved");
-}
-
-#[test]
-#[ignore = "needs the site and Chromium"]
-fn the_lesson_on_paxos() {
-    let mut tab = Tab::lesson("paxos");
-    tab.tell("isolate", "n2");
-    tab.next("hear nothing");
-    tab.ask("n1", "propose d1 5");
-    tab.next("phase 1");
-    tab.next("chosen");
-    tab.click("#heal");
-    tab.next("is back");
-    tab.ask("n2", "propose d1 7");
-    tab.wait_for("!byId('lesson-next').hidden");
-    tab.photograph("lesson-paxos");
-    tab.next("instead of 7");
-
-    tab.tell("isolate", "n2");
-    tab.ask("n1", "propose d1 5");
-    tab.go_to(200);
-    tab.click("#heal");
-    tab.solve("votes-safe", |tab| tab.ask("n2", "propose d1 7"));
-    assert!(tab.text("#table .violates").contains('7'), "{}", tab.text("#table"));
-}
-
-#[test]
-#[ignore = "needs the site and Chromium"]
-fn the_lesson_on_two_phase_commit() {
-    let mut tab = Tab::lesson("two-phase-commit");
-    tab.ask("n1", "append k1 1");
-    tab.next("voted yes");
-    tab.ask("n1", "append k1 4");
-    tab.next("holds its locks");
-    tab.tell("crash", "n1");
-    tab.next("blocked");
-    assert_eq!(tab.nodes("in doubt").len(), 3);
-    tab.photograph("lesson-commit");
-    tab.tell("restart", "n1");
-    tab.next("aborts");
-
-    tab.ask("n1", "append k1 1");
-    tab.go_to(45);
-    tab.solve("agreement", |tab| tab.tell("isolate", "n4"));
-}
-
-#[test]
-#[ignore = "needs the site and Chromium"]
-fn the_lesson_on_the_ring() {
-    let mut tab = Tab::lesson("hash-ring");
-    tab.ask("n1", "lookup k1");
-    tab.next("clockwise");
-
-    let owner = tab.texts("#table tr + tr td:nth-child(2)").remove(0);
-    tab.tell("leave", &owner);
-    tab.next("Only the keys");
-    assert_eq!(tab.nodes("outside"), [&*owner]);
-    tab.photograph("lesson-ring");
-    tab.next("Gossip");
-    tab.tell("join", &owner);
-    tab.next("same keys");
-
-    tab.ask("n1", "lookup k1");
-    tab.solve("total", |tab| tab.ask("n1", "lookup k8"));
-}
-
-#[test]
-#[ignore = "needs the site and Chromium"]
-fn the_lesson_on_quorums() {
-    let mut tab = Tab::lesson("hash-table");
-    tab.ask("n1", "put k1 5");
-    tab.next("two copies");
-    tab.tell("isolate", "n3");
-    tab.next("enough");
-    tab.ask("n1", "put k1 7");
-    tab.next("old value");
-    assert_eq!(
-        (tab.texts("#table .settled"), tab.texts("#ring .replica").len()),
-        (["7", "7", "5"].map(String::from).into(), 2)
-    );
-    tab.photograph("lesson-table");
-    tab.click("#heal");
-    tab.next("outdated");
-    tab.ask("n3", "get k1");
-    tab.next("got 7");
-
-    tab.tell("isolate", "n3");
-    tab.ask("n1", "put k1 5");
-    tab.go_to(200);
-    tab.click("#heal");
-    tab.solve("regular", |tab| tab.ask("n3", "get k1"));
 }
 
 #[test]
@@ -270,7 +113,7 @@ fn the_editor_has_the_errors_of_the_program_and_a_chart_its_numbers() {
 #[ignore = "needs the site and Chromium"]
 fn the_chart_of_a_lesson_has_its_network() {
     for name in ["raft", "paxos", "two-phase-commit", "hash-ring", "hash-table"] {
-        let mut tab = Tab::lesson(name);
+        let mut tab = Tab::open(&format!("{}#lesson={name}", serve()));
         tab.click("#to-chart");
         tab.evaluate("byId('chart-values').value = '0'");
         tab.click("#chart-draw");
@@ -343,4 +186,79 @@ fn the_text_of_a_link_stays_text_and_no_labels_overlap() {
         assert!(!tab.text("#state td").contains(['{', '[', '"']), "{}", tab.text("#state td"));
     }
     assert!(labels > 40, "{labels}");
+}
+
+#[test]
+#[ignore = "needs the site and Chromium"]
+fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
+    let mut tab = Tab::open(&serve());
+    tab.click("#door-scripts [href$=saga]");
+    tab.wait_for("document.body.dataset.script === '' && !document.body.dataset.busy");
+    assert!(tab.text("#verdict").starts_with("pass"), "{}", tab.text("#verdict"));
+
+    tab.click("#edit");
+    let saga = tab.evaluate("byId('editor-text').value").as_str().unwrap().to_owned();
+    tab.run_edited(&saga.replace("node.holds[order] = false;", "node.holds[order] = ;"));
+    assert!(tab.text("#editor .problem").contains("--> saga.js:13:"), "{}", tab.text("#editor .problem"));
+    tab.run_edited(&saga.replace("node.holds[order] = false;", "delete node.holds[order];"));
+
+    tab.go_to(100);
+    tab.click("#hunt");
+    assert!(tab.text("#evidence").starts_with("a cancelled order holds nothing"), "{}", tab.text("#status"));
+    assert!(tab.texts("#state th").contains(&"holds".to_owned()) && !tab.texts("#state .changed").is_empty());
+    assert_eq!(tab.nodes("payments"), ["n2"]);
+    tab.photograph("site-script");
+
+    tab.click("#copy-link");
+    let link = tab.evaluate("document.querySelector('#status a').href").as_str().unwrap().to_owned();
+    let mut other = Tab::open(&link);
+    other.save_and_repeat("violated");
+    let ran = splitbrain(&["run", &link]);
+    assert!(ran.code == 1 && other.text("#status").ends_with(ran.value("digest")), "{}{}", ran.out, ran.err);
+}
+
+#[test]
+#[ignore = "needs the site and Chromium"]
+fn a_bad_script_gets_the_error_of_the_program_and_leaves_the_page_working() {
+    let mut tab = Tab::open(&format!("{}#script=election", serve()));
+    for (name, top, body, _) in crate::bad_scripts::IN_HANDLERS {
+        let script = crate::bad_scripts::with(top, body);
+        tab.click("#edit");
+        tab.run_edited(&script);
+
+        let folder = crate::folder("site-bad-script");
+        std::fs::write(folder.join("election.js"), script).unwrap();
+        let native = crate::expect_in(&folder, "run election.js", 1, "no-panic");
+        let evidence = tab.text("#evidence");
+        assert!(evidence.contains("fails at election.js:"), "{name}: {}", tab.text("#editor .problem"));
+        assert!(native.contains(&evidence), "{name}: {evidence}\n{native}");
+    }
+
+    tab.select("examples", "abd.js");
+    tab.click("#to-chart");
+    tab.evaluate("byId('chart-values').value = '0.3'");
+    tab.click("#chart-draw");
+    assert_eq!((tab.text("#charts .problem"), tab.texts("#chart-result a").len()), (String::new(), 3));
+}
+
+#[test]
+#[ignore = "needs the site and Chromium"]
+fn the_front_door_moves_and_leads_on() {
+    for size in [crate::chromium::DESK, crate::site_lessons::PHONE] {
+        let mut tab = Tab::of_size(&serve(), size);
+        let at_first = tab.text("#clock");
+        tab.wait_for(&format!("byId('clock').textContent != '{at_first}' && document.querySelector('.message')"));
+        for part in ["#cluster", "#door-what", "#door-lessons", "#door-scripts", "#door-install"] {
+            tab.assert_visible(part);
+        }
+        tab.photograph(&format!("door-{}", size[0]));
+        assert_eq!(tab.evaluate("fetch(byId('door-install').href).then((answer) => answer.ok)"), true);
+
+        let titles = tab.texts("#examples optgroup[label='raft: planted bugs'] option");
+        assert!(titles.len() > 20 && titles.iter().all(|title| title.contains(' ')), "{titles:?}");
+
+        tab.tell("crash", "n1");
+        tab.assert_visible("#cluster");
+        tab.wait_for("location.hash.startsWith('#run=')");
+    }
 }

@@ -46,8 +46,10 @@ const SCRIPTS: [&str; 17] = [
 const SCRIPT_OF_FILE: &str = include_str!("page/typed/file.js");
 const SCRIPTS_OF_PLAY: [&str; 2] = [include_str!("page/typed/menu.js"), include_str!("page/typed/play.js")];
 const SCRIPT_OF_SERVER: &str = include_str!("page/typed/served.js");
-const SCRIPTS_OF_SITE: [&str; 4] = [
+const SCRIPTS_OF_SITE: [&str; 6] = [
     include_str!("page/typed/link.js"),
+    include_str!("page/typed/door.js"),
+    include_str!("page/typed/moves.js"),
     include_str!("page/typed/simulator.js"),
     include_str!("page/typed/lesson.js"),
     include_str!("page/typed/site.js"),
@@ -115,6 +117,7 @@ pub fn for_play(nonce: &str) -> String {
 /// Returns the same page for the static site, where a worker computes the runs.
 pub fn for_site() -> String {
     let page = playground(&SCRIPTS_OF_SITE.concat()).replacen("<!-- site -->", include_str!("page/site.html"), 1);
+    let page = page.replacen("<title>splitbrain</title>\n", include_str!("page/site-head.html"), 1);
     page.replacen("</style>", concat!(include_str!("page/site.css"), "</style>"), 1)
 }
 

@@ -5,7 +5,7 @@
 use serde_json::{Value, json};
 use splitbrain_engine::cluster::panics::quiet_panics;
 use splitbrain_experiment::{Checkpoint, Experiment, ExperimentFile, Unmeasured, drawn, measure};
-use splitbrain_registry::{Entry, find};
+use splitbrain_registry::{Entry, find, scenario_text};
 use splitbrain_report::chart::{Style, of_results};
 use splitbrain_report::charted::Results;
 use splitbrain_report::page::{Session, for_site};
@@ -36,13 +36,23 @@ fn start() {
 }
 
 fn entries() -> Vec<Entry> {
+    [built_in(), vec![splitbrain_script::entry()]].concat()
+}
+
+fn built_in() -> Vec<Entry> {
     [splitbrain_consensus::entries(), splitbrain_commit::entries(), splitbrain_placement::entries()].concat()
 }
 
-/// Returns the names of the protocols.
+/// Reads a scenario, or a script if `origin` is the name of one.
+fn read(text: &str, origin: &str) -> Result<Scenario, String> {
+    let text = scenario_text(&entries(), text, origin).map_err(in_words)?;
+    Scenario::parse_with_recovery(&text, origin, &[]).map_err(in_words)
+}
+
+/// Returns the names of the built-in protocols.
 #[wasm_bindgen]
 pub fn protocols() -> Vec<String> {
-    entries().iter().map(|entry| entry.name.to_owned()).collect()
+    built_in().iter().map(|entry| entry.name.to_owned()).collect()
 }
 
 /// Returns the page of the site.
@@ -65,7 +75,7 @@ fn seed_of(text: &str) -> Result<u64, String> {
 /// If the scenario or the seed is invalid.
 #[wasm_bindgen]
 pub fn digest(text: &str, origin: &str, seed: &str) -> Result<String, String> {
-    let scenario = Scenario::parse_with_recovery(text, origin, &[]).map_err(in_words)?;
+    let scenario = read(text, origin)?;
     let ready = find(&entries(), &scenario).and_then(|entry| entry.load(scenario)).map_err(in_words)?;
     Ok(ready.run(seed_of(seed)?, false).summary.digest)
 }
@@ -87,7 +97,7 @@ impl Playground {
     /// If any of them is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(text: &str, origin: &str, seed: &str, interventions: &str) -> Result<Playground, String> {
-        let (entries, scenario) = (entries(), Scenario::parse_with_recovery(text, origin, &[]).map_err(in_words)?);
+        let (entries, scenario) = (entries(), read(text, origin)?);
         let entry = find(&entries, &scenario).map_err(in_words)?;
         if scenario.file.nodes > NODES_MAX {
             let why = format!("found {}, expected at most {NODES_MAX} in a browser", scenario.file.nodes);
@@ -117,11 +127,12 @@ impl Playground {
 /// # Errors
 /// If the experiment is invalid or vacuous, or if a run stops it.
 #[wasm_bindgen]
-pub fn chart(scenario: &str, keys: &str) -> Result<String, String> {
+pub fn chart(scenario: &str, origin: &str, keys: &str) -> Result<String, String> {
     const ORIGIN: &str = "experiment.json";
 
     let mut file: Value = serde_json::from_str(keys).map_err(|error| Problem::in_json(&error))?;
-    file["scenario"] = json_of(scenario).map_err(|error| Problem::in_json(&error))?;
+    let scenario = scenario_text(&entries(), scenario, origin).map_err(in_words)?;
+    file["scenario"] = json_of(&scenario).map_err(|error| Problem::in_json(&error))?;
     let text = format!("{file:#}\n");
 
     let strict = Strict::<ExperimentFile>::parse(&text, ORIGIN);

@@ -7,6 +7,13 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .map_err(|found| format!("found {found:?}, expected a module and a folder"))?;
 
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(module).out_name("simulator").web(true)?.remove_name_section(true).generate(folder)?;
+    bindgen.input_path(module).out_name("simulator").web(true)?.remove_name_section(true).generate(&folder)?;
+
+    // QuickJS imports a clock, with which it seeds its tables. No script can see it, so it may stand still.
+    let path = format!("{folder}/simulator.js");
+    let glue = std::fs::read_to_string(&path)?;
+    let import = glue.lines().find(|line| line.ends_with(r#"from "env""#)).ok_or("the module imports no clock")?;
+    let name = import.split(' ').nth(3).ok_or("the import has no name")?;
+    std::fs::write(path, glue.replacen(import, &format!("const {name} = {{ __rquickjs_host_now_us: () => 0 }};"), 1))?;
     Ok(())
 }

@@ -196,8 +196,8 @@ impl FamilySpec for Consensus {
         }
     }
 
-    fn illustrator(_: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
-        Some(Box::<super::picture::Ballots>::default())
+    fn illustrator(setting: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        Some(Box::new(super::picture::Ballots::new(setting)))
     }
 
     fn fact_in_words(_: NodeId, fact: &ConsensusFact) -> Option<String> {

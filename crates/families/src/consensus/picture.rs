@@ -4,16 +4,26 @@ use super::{Ballot, Consensus, ConsensusFact, Decree, Value, Vote};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::picture::{Cell, Illustrator, Look, Picture};
+use splitbrain_core::spec::story::Setting;
 
-#[derive(Default)]
 pub(super) struct Ballots {
     ledgers: SortedMap<NodeId, Ledger>,
+    /// The number of nodes at the beginning of the cluster that are there to propose. They also learn.
+    proposers: usize,
+}
+
+impl Ballots {
+    pub fn new(setting: &Setting) -> Self {
+        let proposers = setting.config.as_ref().and_then(|config| config["roles"]["apart"]["proposers"].as_u64());
+        Ballots { ledgers: SortedMap::new(), proposers: proposers.unwrap_or(0) as usize }
+    }
 }
 
 #[derive(Default)]
 struct Ledger {
     /// The role of the node while it proposes nothing.
     usual_role: &'static str,
+    is_proposer: bool,
     notes: SortedMap<Decree, Notes>,
     /// The decrees with a ballot since the node's start, whose value it has not learned.
     proposing: SortedSet<Decree>,
@@ -41,6 +51,7 @@ impl Illustrator<Consensus> for Ballots {
             Observed::Fact(node, fact) | Observed::Holds(node, fact) => {
                 let ledger = self.ledgers.entry(node).or_default();
                 let role = ledger.role();
+                ledger.is_proposer = node.index() < self.proposers;
 
                 if let Some(decree) = ledger.note(fact) {
                     picture.column(decree.0.into(), decree);
@@ -71,6 +82,7 @@ impl Ledger {
             ConsensusFact::Configured { acceptor, learner, .. } => {
                 self.usual_role = match (acceptor, learner) {
                     (true, _) => "acceptor",
+                    (false, _) if self.is_proposer => "proposer",
                     (false, true) => "learner",
                     (false, false) => "idle",
                 };

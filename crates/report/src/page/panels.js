@@ -117,7 +117,7 @@ function showStep(run, at, select) {
   byId("step").replaceChildren(...run.rowsOf(at).map(line));
   for (const item of byId("story").children) {
     item.classList.toggle("here", Number(item.dataset.at) === at);
-    if (Number(item.dataset.at) === at) item.scrollIntoView({ block: "nearest" });
+    if (Number(item.dataset.at) === at) scrollWithin(item.parentElement, item);
   }
 }
 
@@ -160,7 +160,9 @@ function showStates(run, at, [base, setBase], others) {
       const isChanged = view && text !== textOf(before[place]?.[field]);
       const compared = others && base === 0 ? withFields(others[place]) : views[base - 1];
       const differs = (others || base > 0) && text !== (compared === null ? "down" : textOf(compared?.[field]));
-      return element("td", text, [isChanged ? "changed" : "", differs ? "differs" : ""].join(" ").trim());
+      const cell = element("td", "", [isChanged ? "changed" : "", differs ? "differs" : ""].join(" ").trim());
+      cell.append(element("div", text));
+      return cell;
     }));
     return row;
   });

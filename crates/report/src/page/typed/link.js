@@ -1,12 +1,19 @@
 
 // A link is a run. Its fragment has `run=`, and then a `Start` as JSON, compressed with zlib, in base64 for URLs.
+// `script` is the name of the file if the text is a script. `cli/src/shared/link.rs` reads links too.
 
 /** In bytes. Browsers and mail programs cut longer links. */
 const LINK_MAX = { packed: 60_000, unpacked: 1 << 20 };
 
+/** @param {string} origin */
+function isScript(origin) {
+  return origin.endsWith(".js");
+}
+
 /** @param {Start} start */
-async function packLink({ text, seed, interventions }) {
-  const json = new Blob([JSON.stringify({ version: 1, text, seed, interventions })]);
+async function packLink({ text, origin, seed, interventions }) {
+  const script = isScript(origin) ? origin : undefined;
+  const json = new Blob([JSON.stringify({ version: 1, text, seed, interventions, script })]);
   const packed = await new Response(json.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
   const base64 = btoa(Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join(""));
 
@@ -25,10 +32,10 @@ async function unpackLink(packed) {
 
   const damaged = new Error("this link is damaged: it may have been cut short");
   const json = await inflate(packed).catch((error) => Promise.reject(error instanceof RangeError ? error : damaged));
-  const { version, text, seed, interventions } = await new Response(json).json().catch(() => null) ?? {};
+  const { version, text, seed, interventions, script } = await new Response(json).json().catch(() => null) ?? {};
   if (typeof version === "number" && version > 1) throw new Error(`found a link of version ${version}, expected 1`);
   if (![text, seed, interventions].every((part) => typeof part === "string")) throw damaged;
-  return { text, seed, interventions, origin: "link" };
+  return { text, seed, interventions, origin: typeof script === "string" && isScript(script) ? script : "link" };
 }
 
 /**

@@ -29,12 +29,16 @@ function differenceOf(own, { id, words } = { id: 0, parent: 0, words: [], outcom
 
 class Playground {
   isHunting = false;
+  /** In the latest hunt. */
+  futuresPassed = 0;
   explaining = 0;
   /** @type {string[] | undefined} The operations in the menus, instead of those of the protocol. */
   requests;
   /** Called when another branch is shown, and after that if the user has just made it. */
   onPresent = () => {};
   onIntervention = () => {};
+  /** @type {(words: string) => boolean} Called before an intervention. It may move the time, or refuse. */
+  admits = () => true;
 
   /**
    * @param {App} app
@@ -122,7 +126,7 @@ class Playground {
       this.say(error instanceof Error ? error.message : String(error), true);
     }
     // The message or the button that had the focus may be gone.
-    if (document.activeElement?.matches("body, :disabled")) byId("play").focus();
+    if (document.activeElement?.matches("body, :disabled")) byId("play").focus({ preventScroll: true });
     delete document.body.dataset.busy;
     this.explainSoon();
   }
@@ -138,6 +142,7 @@ class Playground {
   /** @param {string} words */
   intervene(words) {
     return this.work(async () => {
+      if (!this.admits(words)) return "";
       const answer = await this.ask({ intervene: { branch: this.current.id, now: this.moment(), words } });
       const entered = await this.enter(await answer.json());
       this.onIntervention();
@@ -235,11 +240,11 @@ class Playground {
     return `Downloaded. "splitbrain run ${link.download}" repeats it with the digest ${digest}`;
   }
 
-  async hunt() {
+  async hunt(futures = FUTURES_MAX) {
     const label = byId("hunt").textContent;
     [this.isHunting, byId("hunt").textContent] = [true, "Stop the hunt"];
     try {
-      return await this.tryFutures(this.current.id, this.moment());
+      return await this.tryFutures(this.current.id, this.moment(), futures);
     } finally {
       [this.isHunting, byId("hunt").textContent] = [false, label];
     }
@@ -248,15 +253,17 @@ class Playground {
   /**
    * @param {number} branch
    * @param {number} now
+   * @param {number} futures
    */
-  async tryFutures(branch, now) {
+  async tryFutures(branch, now, futures) {
     let [first, passed, undecided] = [0, 0, 0];
     const soFar = () => `No failure in ${passed} futures${undecided > 0 ? `; ${undecided} more are undecided` : ""}`;
 
-    while (this.isHunting && first < FUTURES_MAX) {
+    while (this.isHunting && first < futures) {
       /** @type {Hunted} */
       const hunted = await (await this.ask({ hunt: { branch, now, first } })).json();
       [first, passed, undecided] = [hunted.next, passed + hunted.passed, undecided + hunted.undecided];
+      this.futuresPassed = passed;
       this.say(`${soFar()}…`);
       if (!hunted.found) continue;
 
@@ -303,7 +310,7 @@ class Playground {
     }));
 
     const here = byId("branches").querySelector(".here");
-    here?.scrollIntoView({ block: "nearest" });
+    if (here) scrollWithin(byId("branches"), here);
     if (hadFocus) here?.querySelector("button")?.focus();
   }
 }

@@ -112,7 +112,7 @@ class Player {
     const step = film.isTimed ? 1e6 : STEP_LENGTH;
     setAll(this.slider, { step, max: Math.ceil(film.end / step) * step });
 
-    byId("state").style.minWidth = `${130 + 75 * Math.min(run.nodes, 15)}px`;
+    byId("state").style.minWidth = `${(innerWidth > 900 ? 130 : 80) + 75 * Math.min(run.nodes, 15)}px`;
 
     // Without a picture, the logs of programs get its place.
     byId("family").hidden = !film.hasPicture;
@@ -156,10 +156,7 @@ class Player {
     former?.classList.remove("here");
     if (!item) return list.scrollTo(0, 0);
     item.classList.add("here");
-
-    // `scrollIntoView` would also move the panels around the list.
-    const [outer, inner] = [list, item].map((each) => each.getBoundingClientRect());
-    list.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
+    scrollWithin(list, item);
   }
 
   refresh() {
@@ -298,6 +295,16 @@ class Player {
     if (picked.kind !== "node") return;
     this.app.select(run.steps.findLastIndex(({ node }, at) => node === picked.node && at <= diagram.selected));
   }
+}
+
+/**
+ * Shows an item of a list. `scrollIntoView` would also move the panels around the list.
+ * @param {Element} list
+ * @param {Element} item
+ */
+function scrollWithin(list, item) {
+  const [outer, inner] = [list, item].map((each) => each.getBoundingClientRect());
+  list.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
 }
 
 /** @param {() => Promise<void>} open Creates `window.app`. */

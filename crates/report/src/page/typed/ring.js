@@ -1,42 +1,46 @@
 
-// Draws the ring of a family's picture. Each node has a track of its own, so no arc needs a colour to name its owner.
+// Draws the ring of a family's picture: the points of the nodes, the arcs that they own, and the keys.
 
-const RING = { outer: 168, inner: 58, labels: 190, turn: 2 ** 32, gap: 0.06 };
+const RING = { radius: 140, width: 16, names: 112, holders: 160, gap: 11, labels: 194, turn: 2 ** 32 };
+/** More points have no room for their names. */
+const NAMED_POINTS_MAX = 24;
 
 /** @param {Scene} scene */
 function drawRing({ tracks, keys }) {
   const names = [...tracks.keys()];
-  const spacing = Math.min(26, (RING.outer - RING.inner) / Math.max(names.length - 1, 1));
-  /** @type {(node: string) => number} */
-  const radiusOf = (node) => RING.outer - names.indexOf(node) * spacing;
+  const shadeOfNode = (/** @type {string} */ node) => shadeOf(names.indexOf(node) + 1);
 
   const arcs = arcsOf(tracks);
-  const drawn = [...tracks].flatMap(([node, { isIn }], place) => {
-    const radius = radiusOf(node);
-    const owned = arcs.filter((arc) => arc.node === node).map(({ start, end }) => arcPath(start, end, radius));
-    return [
-      shape("path", { d: arcPath(0, RING.turn, radius), class: isIn ? "track" : "track out" }),
-      shape("path", { d: owned.join(""), class: "arc", stroke: shadeOf(place + 1), "stroke-width": spacing * 0.55 }),
-      shape("text", { y: -radius, class: isIn ? "" : "out", style: `font-size: ${Math.min(13, spacing)}px` }, node),
-    ];
+  const drawn = names.map((node) => {
+    const owned = arcs.filter((arc) => arc.node === node).map(({ start, end }) => arcPath(start, end));
+    return shape("path", { d: owned.join(""), class: "arc", stroke: shadeOfNode(node), "stroke-width": RING.width });
   });
 
-  // Keys can be close together, so each name keeps a distance from the one before it.
-  let labelAt = -1;
+  // The last arc only closes the ring.
+  const points = arcs.length - 1 > NAMED_POINTS_MAX ? [] : arcs.slice(0, -1);
+  spread(points.map(({ end }) => end), 0.03).forEach((turn, place) => {
+    const { node, end } = points[place];
+    const [inner, outer] = [-1, 1].map((side) => onCircle(end / RING.turn, RING.radius + side * RING.width * 0.9));
+    drawn.push(segment(inner, outer, "point"), shape("text", { ...onCircle(turn, RING.names) }, node));
+  });
+
   const ordered = [...keys].sort(([, one], [, other]) => one.position - other.position);
-  for (const [name, key] of ordered) {
-    labelAt = Math.max(turnOf(key.position), labelAt + 0.022);
-    drawn.push(...drawKey(key, radiusOf), shape("text", { ...onCircle(labelAt, RING.labels), class: "key" }, name));
-  }
-  byId("ring").replaceChildren(...drawn);
+  spread(ordered.map(([, key]) => key.position), 0.022).forEach((turn, place) => {
+    const [name, key] = ordered[place];
+    const label = shape("text", { ...onCircle(turn, RING.labels), class: "key" }, name);
+    drawn.push(...drawKey(key, turn, shadeOfNode), label);
+  });
+  byId("ring").replaceChildren(...drawn, ...drawLegend(tracks, shadeOfNode));
 }
 
 /**
- * The ring is open at the top, where the tracks have their names.
- * @param {number} position
+ * Returns the places of labels in turns. Positions can be close together, so each keeps a distance from the one before.
+ * @param {number[]} positions
+ * @param {number} distance
  */
-function turnOf(position) {
-  return RING.gap / 2 + (position / RING.turn) * (1 - RING.gap);
+function spread(positions, distance) {
+  let latest = -1;
+  return positions.map((position) => (latest = Math.max(position / RING.turn, latest + distance)));
 }
 
 /**
@@ -55,31 +59,46 @@ function arcsOf(tracks) {
 /**
  * @param {number} start
  * @param {number} end
- * @param {number} radius
  */
-function arcPath(start, end, radius) {
-  const [from, to] = [start, end].map((position) => onCircle(turnOf(position), radius));
-  return `M${from.x} ${from.y}A${radius} ${radius} 0 ${Number(turnOf(end) - turnOf(start) > 0.5)} 1 ${to.x} ${to.y}`;
+function arcPath(start, end) {
+  const [{ radius, turn }, [from, to]] = [RING, [start, end].map((at) => onCircle(at / RING.turn, RING.radius))];
+  return `M${from.x} ${from.y}A${radius} ${radius} 0 ${Number(end - start > turn / 2)} 1 ${to.x} ${to.y}`;
 }
 
 /**
+ * Draws a line from the position of a key to its label, with a dot for each node that holds it.
  * @param {RingKey} key
- * @param {(node: string) => number} radiusOf
+ * @param {number} turn
+ * @param {(node: string) => string} shadeOfNode
  */
-function drawKey({ position, holders, formerOwner }, radiusOf) {
-  /** @type {(radius: number) => Point} */
-  const pointAt = (radius) => onCircle(turnOf(position), radius);
-  const drawn = [segment(pointAt(Math.min(RING.outer, ...holders.map(radiusOf))), pointAt(RING.labels - 10), "spoke")];
-
+function drawKey({ position, holders, formerOwner }, turn, shadeOfNode) {
+  const first = onCircle(turn, RING.holders);
+  const drawn = [segment(onCircle(position / RING.turn, RING.radius), first, "spoke")];
   if (formerOwner && holders.length > 0 && formerOwner !== holders[0]) {
-    const [from, to] = [radiusOf(formerOwner), radiusOf(holders[0])];
-    const tip = pointAt(to + 12 * Math.sign(from - to));
-    drawn.push(segment(pointAt(from), pointAt(to), "move"), arrowhead(pointAt(from), pointAt(to), tip));
+    drawn.push(shape("circle", { cx: first.x, cy: first.y, r: 7.5, class: "move" }));
   }
 
+  const gap = Math.min(RING.gap, 22 / Math.max(holders.length - 1, 1));
   const dots = holders.map((node, place) => {
-    const { x, y } = pointAt(radiusOf(node));
-    return shape("circle", { cx: x, cy: y, r: place === 0 ? 5.5 : 4, class: place === 0 ? "owner" : "replica" });
+    const [{ x, y }, style] = [onCircle(turn, RING.holders + place * gap), `--shade: ${shadeOfNode(node)}`];
+    const [r, kind] = place === 0 ? [5.5, "owner"] : [3.5, "replica"];
+    return shape("circle", { cx: x, cy: y, r, class: kind, style });
   });
   return [...drawn, ...dots];
+}
+
+/**
+ * Lists the nodes with their colours in the middle of the ring.
+ * @param {Map<string, Track>} tracks
+ * @param {(node: string) => string} shadeOfNode
+ */
+function drawLegend(tracks, shadeOfNode) {
+  const spacing = Math.min(20, 160 / tracks.size);
+  return [...tracks].flatMap(([node, { isIn }], place) => {
+    const [y, height] = [(place - (tracks.size - 1) / 2) * spacing, spacing * 0.6];
+    return [
+      shape("rect", { x: -26, y: y - height / 2, width: 18, height, fill: isIn ? shadeOfNode(node) : "none" }),
+      shape("text", { x: 10, y, class: isIn ? "" : "out", style: `font-size: ${Math.min(14, spacing)}px` }, node),
+    ];
+  });
 }

@@ -1,5 +1,5 @@
 
-// Starts the page of the static site: it adds lessons, an editor, charts and links to the page of `play`.
+// Starts the page of the static site: it adds a front door, lessons, an editor, charts and links to the page of `play`.
 
 /** In milliseconds. Nobody has agreed to wait for the run of a link. */
 const LINK_TIME_MAX = 20_000;
@@ -11,6 +11,8 @@ const AXES = {
   nodes: { values: "3,5,7" },
   "network.latency": { values: "1ms,10ms,30ms" },
 };
+
+const TITLE = document.title;
 
 class Site {
   simulator = new Simulator();
@@ -46,13 +48,7 @@ class Site {
   };
 
   offer() {
-    const { lessons, examples } = this.catalog;
-    const link = (/** @type {Lesson} */ { name, title }) =>
-      Object.assign(element("a", title[this.language]), { href: `#lesson=${name}` });
-    byId("lessons").replaceChildren(...lessons.map(link));
-
-    const names = Object.keys(examples).map((name) => new Option(name));
-    byId("examples").replaceChildren(new Option("Scenarios…", ""), ...names);
+    fillDoor(this.catalog, this.language);
     byId("chart-path").replaceChildren(...Object.keys(AXES).map((path) => new Option(path)));
     control("chart-values", HTMLInputElement).value = AXES.loss.values;
     control("language", HTMLSelectElement).value = this.language;
@@ -65,10 +61,15 @@ class Site {
 
     on("examples", () => this.openExample(value("examples")), "change");
     on("edit", () => this.edit());
-    on("editor-run", () => this.runEdited(value("editor-text"), value("editor-seed").trim()));
+    on("lesson-edit", () => this.edit());
+    on("editor-run", () => this.runEdited(value("editor-text"), value("editor-seed").trim(), value("editor-kind")));
+    byId("editor-kind").addEventListener("change", () => this.describeEditor());
     on("copy-link", () => this.copyLink());
     on("lesson-next", () => this.course?.next());
-    on("lesson-again", () => this.teach(this.course?.lesson.name ?? "", this.course?.step ? 0 : this.course?.place));
+    on("lesson-again", () => {
+      const { lesson, step, asksForRepair, place } = /** @type {Course} */ (this.course);
+      return this.teach(lesson.name, step || asksForRepair ? 0 : place);
+    });
 
     on("to-chart", () => control("charts", HTMLDialogElement).showModal());
     on("chart-draw", () => this.draw(value("chart-path"), value("chart-values"), value("chart-metric")));
@@ -87,6 +88,7 @@ class Site {
   }
 
   stop() {
+    if (this.playground?.isHunting) return void (this.playground.isHunting = false);
     const isPlotting = this.plotter.waiting.length > 0;
     (isPlotting ? this.plotter : this.simulator).stop("the computation was stopped");
   }
@@ -116,7 +118,10 @@ class Site {
 
     return this.work(async () => {
       try {
-        await (asked.has("run") ? this.openLink(asked) : this.teach(asked.get("lesson") ?? first));
+        if (asked.has("run")) await this.openLink(asked);
+        else if (asked.has("script")) await this.openExample(`${asked.get("script")}.js`);
+        else if (asked.has("lesson")) await this.teach(asked.get("lesson") ?? first);
+        else await this.openDoor();
       } catch (error) {
         await this.teach(first);
         throw error;
@@ -135,8 +140,29 @@ class Site {
 
   /** @param {string} name */
   async openExample(name) {
-    const text = this.catalog.examples[name];
-    if (text) await this.explore({ text, origin: `scenarios/${name}.json`, seed: "", interventions: "[]" });
+    const { scripts, examples } = this.catalog;
+    const script = scripts.find((each) => `${each.name}.js` === name);
+    const text = (script ?? examples.find((each) => each.name === name))?.text;
+    const origin = script ? name : `scenarios/${name}.json`;
+    if (text) await this.explore({ text, origin, seed: "", interventions: "[]" });
+    else if (name) throw new Error(`unknown script \`${name}\`, expected ${scripts.map((each) => each.name)}`);
+    if (script) this.playground?.say("Choose Edit to change the code, and then Find a failure from here.");
+  }
+
+  async openDoor() {
+    await this.open(DOOR, null, true);
+    control("speed", HTMLSelectElement).value = "0.03";
+    // Nothing is sent before the first election.
+    const { player, run } = window.app;
+    player.stopAt(run.steps[run.messages[0].sent].time);
+    player.setPlaying(!matchMedia("(prefers-reduced-motion)").matches);
+  }
+
+  /** @param {Lesson} lesson */
+  goOnAfter(lesson) {
+    const { lessons } = this.catalog;
+    const next = lessons[lessons.indexOf(lesson) + 1];
+    return next ? this.teach(next.name) : this.openExample("saga.js");
   }
 
   /** @param {Start} start */
@@ -163,7 +189,7 @@ class Site {
    * @param {Start} start
    * @param {Course | null | undefined} course
    */
-  async open(start, course = this.course) {
+  async open(start, course = this.course, isDoor = false) {
     const branch = await this.simulator.call("open", start.text, start.origin, start.seed, start.interventions);
     const first = await fetchBranch(this.ask, branch).catch((error) => {
       // The worker has already dropped the former branches.
@@ -174,6 +200,8 @@ class Site {
     [this.start, this.course] = [start, undefined];
     if (course) document.body.dataset.lesson = course.lesson.name;
     else delete document.body.dataset.lesson;
+    document.body.toggleAttribute("data-door", isDoor);
+    document.body.toggleAttribute("data-script", isScript(start.origin));
 
     window.app ??= new App([first.run], 0);
     this.playground ??= this.connect(new Playground(window.app, this.ask, first));
@@ -182,16 +210,21 @@ class Site {
     window.app.player.quiet = course ? QUIET_IN_LESSONS : PACE.quiet;
 
     this.course = course ?? undefined;
+    document.querySelector("aside")?.scrollTo(0, 0);
     await this.noteAddress();
   }
 
   /** @param {Playground} playground */
   connect(playground) {
-    byId("play-section").before(byId("lesson"));
+    byId("play-section").before(byId("door"), byId("lesson"));
     playground.onPresent = () => {
       const { run, interventions } = playground.shown;
       this.start = { ...this.start, seed: run.about.seed ?? "", interventions };
       this.noteAddress();
+    };
+    playground.admits = (words) => {
+      document.body.toggleAttribute("data-door", false);
+      return this.course?.admits(words) ?? true;
     };
     playground.onIntervention = () => this.course?.onIntervention();
     window.app.player.onMoment = () => this.course?.follow();
@@ -200,11 +233,12 @@ class Site {
 
   async noteAddress() {
     const [start, lesson] = [this.start, document.body.dataset.lesson];
-    const packed = lesson ? undefined : await packLink(start);
+    const packed = lesson || "door" in document.body.dataset ? undefined : await packLink(start);
     if (start !== this.start) return;
 
     this.address = lesson ? `lesson=${lesson}` : packed ? `run=${packed}` : "";
     history.replaceState(null, "", `#${this.address}`);
+    if ("door" in document.body.dataset) document.title = TITLE;
   }
 
   async copyLink() {
@@ -225,16 +259,31 @@ class Site {
     control("editor-seed", HTMLInputElement).value = this.start.seed;
     control("editor-seed", HTMLInputElement).placeholder = "as in the file";
     control("editor-text", HTMLTextAreaElement).setSelectionRange(0, 0);
+    control("editor-kind", HTMLSelectElement).value = isScript(this.start.origin) ? "script" : "scenario";
+    this.describeEditor();
     control("editor", HTMLDialogElement).showModal();
     byId("editor-text").scrollTop = 0;
+  }
+
+  describeEditor() {
+    const isOfScript = control("editor-kind", HTMLSelectElement).value === "script";
+    const [href, textContent] =
+      isOfScript ? ["scripts", "How to write a script"] : ["scenarios", "The keys of a scenario"];
+    Object.assign(byId("editor-help"), { href: `manual/${href}.html`, textContent });
+    const isFixed = Boolean(this.course?.asksForRepair);
+    for (const id of ["editor-kind", "editor-seed"]) byId(id).toggleAttribute("disabled", isFixed);
   }
 
   /**
    * @param {string} text
    * @param {string} seed
+   * @param {string} kind
    */
-  async runEdited(text, seed) {
-    await this.explore({ text, seed, origin: "scenario", interventions: "[]" });
+  async runEdited(text, seed, kind) {
+    if (this.course?.asksForRepair) return this.course.tryRepair(text);
+
+    const ofScript = isScript(this.start.origin) ? this.start.origin : "script.js";
+    await this.explore({ text, seed, origin: kind === "script" ? ofScript : "scenario", interventions: "[]" });
     control("editor", HTMLDialogElement).close();
   }
 
@@ -247,7 +296,7 @@ class Site {
     const keys = { ...AXES[/** @type {"loss"} */ (path)], values: undefined, x: { path, values }, metric };
     this.plotter.onProgress = (done, all) => setAll(byId("chart-progress"), { value: done, max: all });
     byId("chart-result").replaceChildren();
-    const answer = await this.plotter.call("chart", this.chartedText(), JSON.stringify(keys));
+    const answer = await this.plotter.call("chart", this.chartedText(), this.start.origin, JSON.stringify(keys));
     const { svg, csv, experiment } = JSON.parse(answer);
 
     // As an image, the picture can run no script.
@@ -260,7 +309,7 @@ class Site {
 
   /** A lesson has no clients, and a chart needs them. */
   chartedText() {
-    if (!this.course) return this.start.text;
+    if (!this.course?.lesson.scenario) return this.start.text;
     return JSON.stringify({ ...JSON.parse(this.start.text), workload: undefined });
   }
 }

@@ -54,15 +54,26 @@ interface Hunted { next: number; passed: number; undecided: number; found: Grown
 interface Start { text: string; origin: string; seed: string; interventions: string }
 type Language = "en" | "zh";
 type Translated = Record<Language, string>;
-/** A step is done when the reader has used the verb `do`, and the run has then had these events. */
+/**
+ * A step is done when the reader has made one of the moves in `do`, and the run has then had these events. `why` says
+ * why no other move will do. `moves.js` describes their patterns.
+ */
 interface LessonStep {
-  task: Translated; do?: string; until: { event: string; text?: string; times?: number }; then: Translated;
+  task: Translated; do?: string[]; why?: Translated; until: { event: string; text?: string; times?: number };
+  then: Translated;
 }
+/** The reader breaks the check `violates`, or repairs the script without a change to its part `keeps`. */
+interface Challenge {
+  task: Translated; changes?: Record<string, unknown>; violates?: string; keeps?: string; then: Translated;
+}
+interface Script { name: string; title: string; text: string }
+/** A lesson has a scenario or a script. */
 interface Lesson {
-  name: string; title: Translated; scenario: Record<string, unknown>; requests: string[]; steps: LessonStep[];
-  challenge: { task: Translated; changes: Record<string, unknown>; violates: string; then: Translated };
+  name: string; title: Translated; scenario?: Record<string, unknown>; script?: Script; requests: string[];
+  steps: LessonStep[]; challenge: Challenge;
 }
-interface Catalog { lessons: Lesson[]; examples: Record<string, string> }
+interface Example { name: string; group: string; title: string; text: string }
+interface Catalog { lessons: Lesson[]; scripts: Script[]; examples: Example[] }
 
 interface Point { x: number; y: number }
 /** A thing in the picture of the cluster that the user has clicked. */

@@ -54,7 +54,7 @@ impl Illustrator<Placement> for Ring {
     fn begin(&mut self, picture: &mut Picture) {
         picture.caption(
             "The right owners of the first keys in the newest view, which may not have reached every node. Each node \
-             has a track. ● owner, ○ replica, → moved by the last change.",
+             owns the arcs up to its points. ● owner, ○ replica; a dark rim: moved by the last change.",
         );
         picture.column(column::OWNER, "owner");
         picture.column(column::REPLICAS, "replicas");

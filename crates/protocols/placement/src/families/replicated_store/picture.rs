@@ -47,8 +47,8 @@ struct Write {
 impl Illustrator<ReplicatedStore> for Copies {
     fn begin(&mut self, picture: &mut Picture) {
         picture.caption(
-            "The first keys, with their owners in the newest ring: ● the first, ○ the others. Each node has a track. \
-             The table has the newest write in each copy on disk.",
+            "The first keys, with their owners in the newest ring: ● the first, ○ the others. Each node owns the arcs \
+             up to its points. The table has the newest write in each copy on disk.",
         );
         for node in NodeId::all(self.nodes) {
             let point = |number| angle_of(self.reference.point_position(node, number));
