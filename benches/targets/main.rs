@@ -29,7 +29,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::ExitCode;
 
-const GROUPS: [(&str, fn()); 11] = [
+const GROUPS: [(&str, fn()); 12] = [
     ("hunts", hunts),
     ("workers", workers::workers),
     ("memory", workers::memory),
@@ -41,6 +41,7 @@ const GROUPS: [(&str, fn()); 11] = [
     ("transactions", transactions),
     ("nodes", nodes),
     ("loading", loading),
+    ("scripts", scripts),
 ];
 
 /// The protocols that need a program of the user.
@@ -218,6 +219,25 @@ fn loading() {
     let sentences = load(10_000, sentence);
     row("loading 10,000 sentences", "their nested form", (sentences / load(10_000, nested), "times the CPU time"));
     row("loading 100,000 sentences", "10,000 of them", (load(100_000, sentence) / sentences, "times the CPU time"));
+}
+
+fn scripts() {
+    for name in ["election", "saga", "abd", "paxos", "two-phase-commit"] {
+        let file = format!("{name}.js");
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/scripts").join(&file);
+        std::fs::copy(source, temporary(&file)).expect("the folder is writable");
+        row(&format!("`run {file}`"), "", (compared(&format!("run {file}"), 0, None).seconds, "s"));
+
+        let sweep = compared(&format!("sweep {file} --swarm --seeds 0..200 --jobs 1 --json"), 0, None);
+        let report: Value = serde_json::from_str(&sweep.usage.output).expect("it is JSON");
+        let steps = report["sweep"]["steps"].as_f64().expect("a sweep has steps");
+        row(&format!("`sweep {file}`"), "", (steps / sweep.seconds, "steps per second"));
+
+        let hunt = measure(current(), &format!("hunt {file}"));
+        assert_eq!(hunt.exit_code, Some(0), "{}", hunt.output);
+        row(&format!("`hunt {file}`"), "", (hunt.seconds, "s"));
+        row(&format!("`hunt {file}`"), "", (hunt.peak_bytes / MIB, "MiB"));
+    }
 }
 
 fn nodes() {
