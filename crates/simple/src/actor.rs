@@ -52,11 +52,7 @@ pub struct Cx<'c, 'a, A: Actor> {
     pub(crate) failure: Option<String>,
 }
 
-impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
-    pub(crate) fn new(inner: &'c mut Context<'a, Host<A>>) -> Self {
-        Cx { inner, failure: None }
-    }
-
+impl<'a, A: Actor> Cx<'_, 'a, A> {
     /// Returns the id of this node.
     pub fn id(&self) -> NodeId {
         self.inner.id()
@@ -208,7 +204,11 @@ impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
 
 /// What an interpreter needs in addition.
 #[doc(hidden)]
-impl<A: Actor> Cx<'_, '_, A> {
+impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
+    pub(crate) fn new(inner: &'c mut Context<'a, Host<A>>) -> Self {
+        Cx { inner, failure: None }
+    }
+
     /// Ends the run as a panic would, which a browser cannot catch. The text follows the name of the node.
     pub fn fail(&mut self, why: String) {
         self.failure = Some(why);

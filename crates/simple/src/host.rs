@@ -5,7 +5,7 @@ use crate::family::{Actors, Copied, Ignored, Source};
 use crate::nodes::STATE_MAX;
 use crate::properties::Rules;
 use crate::requests::{OPERATIONS_KEY, Request};
-use crate::view::{View, shortened};
+use crate::view::{Fields, shortened};
 use crate::{Actor, Cx};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -145,7 +145,7 @@ impl<A: Actor> Node for Host<A> {
     type Stable = Disk<A>;
     type Message = Wire<A::Message>;
     type Timer = TimerName;
-    type View = View;
+    type View = String;
 
     fn start(cx: &mut Context<Self>) -> Self {
         let mut own = Cx::new(cx);
@@ -171,8 +171,12 @@ impl<A: Actor> Node for Host<A> {
         });
     }
 
-    fn view(&self, _: &Disk<A>) -> View {
-        View { text: format!("{:?}", self.actor), role: self.role }
+    fn view(&self, _: &Disk<A>) -> String {
+        format!("{:?}", self.actor)
+    }
+
+    fn fields_of_view(&self) -> Option<String> {
+        serde_json::to_string(&Fields { text: format!("{:?}", self.actor), role: self.role }).ok()
     }
 
     fn configuration(config: &Config<A>) -> Option<Value> {

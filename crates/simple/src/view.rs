@@ -7,19 +7,13 @@ use std::fmt;
 /// The field that pictures write below a node.
 const ROLE: &str = "role";
 
-/// The state of an actor. Its JSON has the fields of the actor.
-pub struct View {
-    pub(crate) text: String,
-    pub(crate) role: Option<&'static str>,
+/// The state of an actor as a JSON object.
+pub(crate) struct Fields {
+    pub text: String,
+    pub role: Option<&'static str>,
 }
 
-impl fmt::Display for View {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
-    }
-}
-
-impl Serialize for View {
+impl Serialize for Fields {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let (name, mut fields) = match Composite::of(&self.text).and_then(|it| Some((it.name, it.fields()?))) {
             Some((name, fields)) => (name, fields),

@@ -243,6 +243,12 @@ pub trait Node: Sized + 'static {
         None
     }
 
+    /// Returns the JSON that pages show instead of that of the view. The view of an actor is released as a text.
+    #[doc(hidden)]
+    fn fields_of_view(&self) -> Option<String> {
+        None
+    }
+
     /// Returns `false` if the node does not lead, even if no fact has said so. Only the story uses this.
     #[doc(hidden)]
     #[inline(always)]

@@ -172,7 +172,8 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
 
     fn view(&self, id: NodeId) -> Option<serde_json::Result<String>> {
         let member = &self.members[id.index()];
-        Some(serde_json::to_string(&member.node.as_ref()?.view(&member.stable)))
+        let node = member.node.as_ref()?;
+        Some(node.fields_of_view().map_or_else(|| serde_json::to_string(&node.view(&member.stable)), Ok))
     }
 
     fn votes_so_far(&self, id: NodeId) -> Option<Votes> {
