@@ -112,6 +112,8 @@ fn the_lesson_on_raft() {
         if std::env::var_os("UPDATE_SCREENSHOT").is_some() && tab.evaluate("innerWidth") == DESK[0] {
             std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/lesson.png"), tab.screenshot()).unwrap();
         }
+        assert_eq!(tab.text("#lesson-result"), "", "n2 does not lead yet");
+        tab.go_to(40);
         tab.next("majority");
 
         tab.wrong("request n3 put k1 5", "Its role: follower");
@@ -287,10 +289,13 @@ fn the_lesson_in_which_the_reader_repairs_the_code() {
 
         let saves_vote =
             |vote: &str| broken.replace("{ term: node.term });\n}", &format!("{{ term: node.term, {vote} }});\n}}"));
+        let stands = "cx.setTimer(\"election\", PATIENCE);\n    return";
         for (attempt, answer) in [
             (saves_vote("voted: node.votedFor"), "after the same moves"),
             // This protects n2, which the moves restart, and no other node.
             (saves_vote("votedFor: cx.id === 'n2' ? node.votedFor : null"), "the run in the picture fails"),
+            // The moves find nothing wrong with a node that never stands for election after a crash.
+            (saves_vote("votedFor: node.votedFor").replace(stands, &format!("if (!cx.saved) {stands}")), "the picture"),
         ] {
             tab.run_edited(&attempt);
             assert!(tab.text("#lesson-hint").contains(answer), "{}", tab.text("#lesson"));

@@ -121,9 +121,8 @@ class Course {
 
   /** Looks at the run up to the shown moment. */
   follow() {
-    if (!this.step) return this.draw();
-    const end = this.state === "plays" ? this.endOf(this.step.until) : undefined;
-    if (end === undefined) return;
+    const end = this.step && this.state === "plays" ? this.endOf(this.step.until) : undefined;
+    if (end === undefined) return this.draw();
 
     [this.state, this.moment, this.hint] = ["done", end, undefined];
     // The player is in the middle of a frame.
@@ -148,7 +147,7 @@ class Course {
   }
 
   /**
-   * Runs an edited script with the moves of the steps, and then with random faults.
+   * Runs an edited script with the moves of the steps, also at other nodes, and then with random faults.
    * @param {string} text
    */
   async tryRepair(text) {
@@ -158,23 +157,38 @@ class Course {
       code.slice(code.indexOf(this.lesson.challenge.keeps ?? "")).replaceAll(/\s/g, "");
     if (ending(text) !== ending(witness.text)) throw new Error(LESSON_WORDS.keep[site.language]);
 
-    const mistake = await site.open({ ...witness, text }).then(() => undefined, (error) => error);
-    // After an earlier failure, the moves are impossible. A mistake in the text comes again here.
-    if (mistake) await site.open({ ...this.start, text });
+    await this.repeat({ ...witness, text });
     control("editor", HTMLDialogElement).close();
 
-    const words = await this.judgeRepair();
+    const words = await this.judgeRepair({ ...witness, text });
     [this.state, this.hint] = words ? ["asks", (language) => words[language]] : ["done", undefined];
     if (window.app.run.violation) window.app.select(window.app.run.violation.at);
     this.draw();
   }
 
-  /** Returns the reason why the shown script is no repair. */
-  async judgeRepair() {
+  /** @param {Start} start */
+  async repeat(start) {
+    // After an earlier failure, the moves are impossible. A mistake in the text comes again without them.
+    await this.site.open(start).catch(() => this.site.open({ ...this.start, text: start.text }));
+  }
+
+  /**
+   * Returns the reason why the shown script is no repair.
+   * @param {Start} start Its run with the moves of the steps.
+   */
+  async judgeRepair(start) {
     const { site } = this;
     const playground = /** @type {Playground} */ (site.playground);
     const hasFailed = () => ["violated", "stalled"].includes(site.branch?.outcome?.verdict ?? "");
     if (hasFailed()) return LESSON_WORDS.still;
+
+    // Random faults seldom hit the moment that the reader has aimed at.
+    const { nodes } = window.app.run;
+    for (let turn = 1; turn < nodes; turn++) {
+      const turned = (/** @type {string} */ name) => `n${((Number(name.slice(1)) - 1 + turn) % nodes) + 1}`;
+      await this.repeat({ ...start, interventions: start.interventions.replaceAll(/\bn\d+\b/g, turned) });
+      if (hasFailed()) return LESSON_WORDS.elsewhere;
+    }
 
     await playground.open(0, 0);
     if (!hasFailed()) playground.say(await playground.hunt(FUTURES_OF_REPAIR));
@@ -205,12 +219,14 @@ class Course {
     const [{ lesson, step }, { language, catalog }] = [this, this.site];
     const count = `${LESSON_WORDS.step[language]} ${this.place + 1}/${lesson.steps.length}`;
     const isDone = step ? this.state === "done" : this.isSolved;
+    // The reader may have gone back to a picture of which the result is not yet true.
+    const showsResult = isDone && window.app.player.now >= this.moment;
     const onward = step ? "next" : lesson === catalog.lessons.at(-1) ? "toScripts" : "nextLesson";
 
     const texts = {
       title: `${lesson.title[language]} · ${step ? count : LESSON_WORDS.challenge[language]}`,
       task: (step ?? lesson.challenge).task[language],
-      result: step ? (isDone ? step.then[language] : "") : this.judgement(),
+      result: step ? (showsResult ? step.then[language] : "") : this.judgement(),
       hint: this.hint?.(language) ?? "",
       next: LESSON_WORDS[onward][language],
       edit: LESSON_WORDS.edit[language],

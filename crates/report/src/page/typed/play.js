@@ -259,7 +259,8 @@ class Playground {
     let [first, passed, undecided] = [0, 0, 0];
     const soFar = () => `No failure in ${passed} futures${undecided > 0 ? `; ${undecided} more are undecided` : ""}`;
 
-    while (this.isHunting && first < futures) {
+    // A seed gives no future if its plan does not fit the cluster.
+    while (this.isHunting && passed + undecided < futures && first < FUTURES_MAX) {
       /** @type {Hunted} */
       const hunted = await (await this.ask({ hunt: { branch, now, first } })).json();
       [first, passed, undecided] = [hunted.next, passed + hunted.passed, undecided + hunted.undecided];
