@@ -219,6 +219,21 @@ fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
 
 #[test]
 #[ignore = "needs the site and Chromium"]
+fn a_stale_read_of_a_script_shows_its_operations() {
+    let mut tab = Tab::open(&format!("{}#script=abd", serve()));
+    tab.click("#edit");
+    let abd = tab.evaluate("byId('editor-text').value").as_str().unwrap().to_owned();
+    tab.run_edited(&abd.replace("store(node, open, cx); //", "finish(node, open, cx); //"));
+
+    tab.go_to(100);
+    tab.click("#hunt");
+    tab.wait_for("app.run.isExplained");
+    let evidence = tab.text("#evidence");
+    assert!(evidence.starts_with("linearizable: ") && evidence.contains(" get k"), "{evidence}");
+}
+
+#[test]
+#[ignore = "needs the site and Chromium"]
 fn a_bad_script_gets_the_error_of_the_program_and_leaves_the_page_working() {
     let mut tab = Tab::open(&format!("{}#script=election", serve()));
     for (name, top, body, _) in crate::bad_scripts::IN_HANDLERS {

@@ -72,7 +72,8 @@ function showLegend(diagram) {
 function showStory(run, select) {
   byId("why").hidden = !run.violation && run.why.length === 0;
   if (byId("why").hidden) return;
-  byId("evidence").textContent = run.violation?.text.replace(/^VIOLATED /, "") ?? run.about.reasons[0] ?? "";
+  const evidence = run.violation?.text.replace(/^VIOLATED /, "") ?? run.about.evidence;
+  byId("evidence").textContent = evidence ?? run.about.reasons[0] ?? "";
   byId("proof").replaceChildren(...(run.about.proof ?? []).map((sentence) => element("li", sentence)));
   const line = (at) => {
     const [begin, ...rest] = run.rowsOf(at);

@@ -13,6 +13,7 @@ use splitbrain_consistency::linearizable::translate::{Model, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict};
 use splitbrain_consistency::transactions::is_transactional;
 use splitbrain_core::node::{PlantedBug, SortedMap};
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_engine::transcript::row::{self, number};
@@ -67,6 +68,11 @@ pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
     let shows_settings =
         scenario.file.schedule.is_some() && scenario.overrides.is_empty() && ready.kind().varies_config;
     let changes = if shows_settings { shrunk::settings(&scenario.file) } else { scenario.overrides.clone() };
+    // What only the whole history shows belongs to no step.
+    let evidence = match &finished.summary.ending {
+        Ending::Violated(violation) => Some(format!("{}: {}", violation.invariant, violation.evidence)),
+        _ => None,
+    };
     json!({
         "scenario": scenario.id,
         "about": scenario.file.about,
@@ -77,6 +83,7 @@ pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
         "changes": changes,
         "verdict": finished.verdict.kind.to_string(),
         "reasons": finished.verdict.reasons,
+        "evidence": evidence,
     })
 }
 
