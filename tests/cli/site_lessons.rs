@@ -299,6 +299,7 @@ fn the_lesson_in_which_the_reader_repairs_the_code() {
         ] {
             tab.run_edited(&attempt);
             assert!(tab.text("#lesson-hint").contains(answer), "{}", tab.text("#lesson"));
+            tab.wait_for("app.run.isExplained");
             assert!(tab.text("#lesson-result").is_empty() && tab.evaluate("why.hidden") == false);
             tab.click("#lesson-edit");
         }

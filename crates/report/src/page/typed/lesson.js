@@ -163,6 +163,7 @@ class Course {
     const words = await this.judgeRepair({ ...witness, text });
     [this.state, this.hint] = words ? ["asks", (language) => words[language]] : ["done", undefined];
     if (window.app.run.violation) window.app.select(window.app.run.violation.at);
+    site.playground?.explainSoon();
     this.draw();
   }
 
