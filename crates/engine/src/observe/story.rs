@@ -50,7 +50,8 @@ impl Story {
     /// Returns at most `lines_max` lines: events in their order, and then summaries.
     #[doc(hidden)]
     pub fn lines_within(&self, lines_max: usize) -> Vec<Sentence> {
-        let calm = self.faults.is_empty().then(|| Sentence::summary("no fault is injected"));
+        // The network may lose messages all the time, which is no event.
+        let calm = self.faults.is_empty().then(|| Sentence::summary("no fault begins or ends"));
         let summaries: Vec<Sentence> = calm.into_iter().chain(self.summaries().cloned()).collect();
 
         let mut topics = [
