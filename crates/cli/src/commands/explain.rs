@@ -131,14 +131,19 @@ fn general(term: &'static Term) -> impl Iterator<Item = Article> {
 fn protocol(entry: &Entry) -> Article {
     let schema = (entry.config_schema)().unwrap_or_default();
     let settings: Vec<&str> = schema["properties"].as_object().into_iter().flatten().map(|(key, _)| &**key).collect();
+    let (settings, operations) = match entry.read_script {
+        Some(_) => ("the script's `settings`".to_owned(), "the script's `requests`".to_owned()),
+        None => (settings.join(", "), entry.family.operations.join(", ")),
+    };
+
     Article {
         name: entry.name.to_owned(),
         what: format!("a protocol of the family {}", entry.family.name),
         lines: vec![
             entry.about.to_owned(),
             format!("source: {}", entry.source),
-            format!("keys of `config`: {}", settings.join(", ")),
-            format!("operations: {}", entry.family.operations.join(", ")),
+            format!("keys of `config`: {settings}"),
+            format!("operations: {operations}"),
         ],
     }
 }
