@@ -106,6 +106,16 @@ fn the_example_of_an_intervention_is_a_valid_fault() {
 }
 
 #[test]
+fn the_example_of_a_measured_delay_is_valid() {
+    for form in ["percentiles", "histogram"] {
+        let explained = splitbrain(&["explain", form]).out;
+        let example = explained.lines().find_map(|line| line.strip_prefix("  example: ")).unwrap();
+        let ran = splitbrain(&["validate", "raft", "--set", &format!("disk.sync={{{example}}}")]);
+        assert_eq!(ran.code, 0, "{example}: {}", ran.err);
+    }
+}
+
+#[test]
 fn a_key_is_explained_by_its_name_or_its_path() {
     ["shape", "when", "partition", "roles.apart", "faults[0].crash.at", "Pre-Vote"]
         .into_iter()

@@ -44,6 +44,12 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         ["faults", "heal"] => r#"{ "at": "2s", "target": "n1" }"#,
         ["workload", "zones"] => r#"["east", "west"]"#,
         ["network", "rtt"] => r#"{ "east": { "west": "70ms" } }"#,
+        [.., "percentiles"] => r#"{ "p50": "2ms", "p99": "8ms" }"#,
+        [.., "histogram"] => concat!(
+            r#""sync_seconds_bucket{le=\"0.002\"} 90\n"#,
+            r#"sync_seconds_bucket{le=\"0.008\"} 100\n"#,
+            r#"sync_seconds_bucket{le=\"+Inf\"} 100""#,
+        ),
         ["failures"] => r#"{ "nodes": { "mtbf": "30d", "mttr": "4h" } }"#,
         ["failures", _] => r#"{ "mtbf": "30d", "mttr": "4h" }"#,
         ["failures", .., "only"] => r#"["n1", "n2"]"#,
