@@ -46,7 +46,7 @@ interface Protocol extends Handlers {
   settings?: Record<string, unknown>;
   /** The main timeout in milliseconds, to which faults and clients scale. The default is 100. */
   timeout?: number;
-  /** The milliseconds that the cluster has after the faults. The default is 100 timeouts. */
+  /** The milliseconds that the cluster has after the faults. The default is 100 timeouts, and at least 10 s. */
   timeLimit?: number;
   /** Keys of a scenario, such as `faults`. They apply if a command names the script itself. */
   scenario?: Record<string, unknown>;

@@ -69,6 +69,7 @@ mod real_histories;
 mod real_servers;
 mod reference;
 mod relations;
+mod script_requests;
 mod scripts;
 mod searching;
 mod seeds;

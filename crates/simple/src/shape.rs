@@ -94,6 +94,7 @@ impl Shape {
         let abilities = &mut harness.abilities;
         abilities.operations =
             self.has_clients().then_some(Operations { mixed: names, proving: names, scripted: names });
+        abilities.tours_kinds = true;
         abilities.entry_nodes = self.asked.iter().flat_map(|role| self.nodes_of(role, nodes)).flatten().collect();
         abilities.unused_checks.extend((!self.has_store).then_some("linearizable"));
         abilities.warnings.clone_from(&self.warnings);

@@ -87,6 +87,8 @@ pub struct Abilities {
     pub reads_first: bool,
     /// The time from which all clients do that, if it is before the end of the faults.
     pub reads_from: Option<Nanos>,
+    /// Whether clients that settle go through all kinds of operation, because each must be served.
+    pub tours_kinds: bool,
     /// The checks of the family that mean nothing for this workload.
     pub unused_checks: Vec<&'static str>,
     pub actions: Vec<NamedAction>,

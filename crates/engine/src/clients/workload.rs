@@ -31,11 +31,13 @@ mod read_back;
 mod script;
 mod settling;
 mod table;
+mod tour;
 mod weights;
 
 use client::{Client, Open, Rotation};
 pub(crate) use open_load::OpenLoad;
 use quiet::Quiet;
+use tour::Tour;
 
 /// What the engine must do next for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,6 +101,8 @@ pub(crate) struct Clients {
     faults_ended: Option<Nanos>,
     /// The start of the settling phase. Each client must complete one operation that begins after this time.
     settled_from: Option<Nanos>,
+    /// `None` unless clients must go through all kinds of operation in that phase.
+    tour: Option<Box<Tour>>,
     /// The only operation that is left, during the final reads.
     final_read: Option<OpId>,
     /// The reads that no client has begun. `None` before the read-back.
@@ -181,6 +185,7 @@ impl Clients {
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,
             settled_from: None,
+            tour: None,
             final_read: None,
             unread: None,
             repeats_reads: true,
@@ -223,6 +228,10 @@ impl Clients {
         if self.unread.is_some() {
             return self.begin_read(id, now);
         }
+        let toured = self.tour.as_ref().and_then(|tour| tour.next_kind(id));
+        if toured.is_some() {
+            self.leave_tour_if_over(id);
+        }
         let client = &mut self.clients[id.index()];
         let is_used_up = self.count.begun >= self.config.operations && self.untested.is_empty();
         client.rests = self.faults_ended.is_none() && is_used_up;
@@ -230,7 +239,7 @@ impl Clients {
             return ClientAction::Rest;
         }
         client.sequence += 1;
-        if self.config.roam > Chance::NEVER && !client.bound {
+        if self.config.roam > Chance::NEVER && !client.bound && toured.is_none() {
             client.roam(self.config.roam, &self.rotation);
         }
         // Each operation has its own part of the stream, so draws for earlier operations do not affect it.
@@ -238,7 +247,7 @@ impl Clients {
         let mut draws = client.operations.part(u64::from(like));
         let word = draws.next_word();
         let weights = if self.settled_from.is_none() { &self.weights } else { &self.fresh_weights };
-        let kind = pick(weights, word);
+        let kind = toured.unwrap_or_else(|| pick(weights, word));
         let op =
             self.final_read.unwrap_or_else(|| match self.settled_from.or(self.reads_from.filter(|at| *at <= now)) {
                 None => self.operations.draw(kind, id, &mut draws),
@@ -333,6 +342,9 @@ impl Clients {
             }
             Stage::Invoke => unreachable!("an operation does not end by beginning"),
         }
+        if self.tour.is_some() {
+            self.note_in_tour(&open, &stage);
+        }
         self.leave(id, process, open, stage, now)
     }
 
@@ -357,6 +369,9 @@ impl Clients {
         if self.put_back(id) {
             self.disconnect(id);
             return ClientAction::Rest;
+        }
+        if self.tour.is_some() && self.are_settling() {
+            return ClientAction::BeginAt(now + self.pause_in_tour(is_done));
         }
         let think = self.clients[id.index()].wait(id, 0, self.config.think, now, &mut self.draws);
         ClientAction::BeginAt(now + think)

@@ -70,7 +70,7 @@ pub const LIVENESS: &[Invariant] = &[
 ];
 
 const PROGRESS: usize = 0;
-const EVERY_KIND_SERVED: usize = 1;
+pub(crate) const EVERY_KIND_SERVED: usize = 1;
 const IN_DUE_TIME: usize = 2;
 const THROUGHPUT: usize = 3;
 const LEADER_ELECTED: usize = 4;

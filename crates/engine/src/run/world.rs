@@ -11,6 +11,7 @@ use crate::faults::declared::Kind;
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::NodeFault;
 use crate::observe::checks::Judge;
+use crate::observe::liveness::{EVERY_KIND_SERVED, LIVENESS};
 use crate::observe::summary::Ending;
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draw;
@@ -198,6 +199,9 @@ fn clients_of(
     }
     (clients.reads_first, clients.reads_from) = (harness.abilities.reads_first, harness.abilities.reads_from);
     clients.unsupported.clone_from(&harness.abilities.unsupported);
+    if harness.abilities.tours_kinds {
+        clients.plan_tour(!setup.except.iter().any(|check| check == LIVENESS[EVERY_KIND_SERVED].name));
+    }
     clients.start_nearby(&setup.client_zones);
     if harness.has_local_clients {
         clients.make_local();

@@ -190,7 +190,7 @@ class Definition {
       nodes: roles.reduce((sum, role) => sum + role.nodes, 0),
       settings: defaults,
       timeout: wholeNumber("timeout", timeout, TIME_MAX / 1000),
-      timeLimit: wholeNumber("timeLimit", timeLimit ?? 100 * timeout, TIME_MAX),
+      timeLimit: wholeNumber("timeLimit", timeLimit ?? 100 * Math.max(timeout, 100), TIME_MAX),
       scenario: keys,
       places: this.functions.map(place),
       place: placeOf(/\bprotocol\s*\(/) ?? { line: 1, column: 1 },

@@ -92,6 +92,9 @@ impl Clients {
     ) -> ClientAction {
         if matches!(outcome, Outcome::Done(_)) {
             self.prefer(request, from, now);
+            if let (Some(tour), Some(_)) = (&mut self.tour, self.settled_from) {
+                tour.served_late(request);
+            }
         }
 
         let nodes = &self.rotation;

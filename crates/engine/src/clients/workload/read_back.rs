@@ -14,6 +14,7 @@ impl Clients {
         for id in &readers {
             self.clients[id.index()].fresh_done = false;
         }
+        self.tour = None;
         self.unread = Some(reads.into());
         readers
     }

@@ -1,8 +1,13 @@
 //! The clients after the faults: their last operations, and what they still wait for.
 
-use crate::clients::workload::{Client, Clients};
+use crate::clients::operations::ReplyId;
+use crate::clients::workload::{Client, Clients, Open, Tour};
 use crate::observe::liveness::Wait;
 use splitbrain_core::node::{ClientId, Nanos, NodeId};
+use splitbrain_core::spec::history::Stage;
+
+/// A client's timeout lasts five of the design's own by default, so a pause in the tour lasts one.
+const PAUSES_PER_TIMEOUT: u64 = 5;
 
 impl Clients {
     /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
@@ -42,6 +47,39 @@ impl Clients {
         self.settled_from = Some(now);
     }
 
+    /// Lets the clients go through all kinds of operation in the settling phase.
+    pub fn plan_tour(&mut self, needs_every_kind: bool) {
+        if self.config.script.is_none() && self.config.clients > 0 {
+            self.tour = Tour::of(&self.fresh_weights, self.config.clients, needs_every_kind).map(Box::new);
+        }
+    }
+
+    /// Tells the tour that an operation has ended.
+    #[cold]
+    pub(super) fn note_in_tour(&mut self, open: &Open, stage: &Stage<ReplyId>) {
+        let (Some(tour), id) = (&mut self.tour, open.request.client) else { return };
+        if *stage == Stage::Info {
+            tour.abandon(open.request, open.kind);
+        }
+        if self.settled_from.is_some_and(|from| open.begun >= from) {
+            tour.ended(id, open.kind, stage, self.rotation.count);
+            self.clients[id.index()].fresh_done = tour.is_over_for(id);
+        }
+    }
+
+    /// Lets a client rest if others have been served the last kinds during its pause.
+    #[cold]
+    pub(super) fn leave_tour_if_over(&mut self, id: ClientId) {
+        let client = &mut self.clients[id.index()];
+        client.fresh_done |= client.open.is_none() && self.tour.as_ref().is_some_and(|tour| tour.is_over_for(id));
+    }
+
+    /// Returns the pause after an operation of the tour. The usual pauses would use up the time limit. Without any, a
+    /// node that refuses at once would keep the client busy while no time passes.
+    pub(super) fn pause_in_tour(&self, is_done: bool) -> Nanos {
+        if is_done { Nanos::ZERO } else { Nanos(self.config.timeout.0.div_ceil(PAUSES_PER_TIMEOUT)) }
+    }
+
     /// Returns whether the settling phase has started.
     #[inline]
     pub fn are_settling(&self) -> bool {
@@ -61,15 +99,23 @@ impl Clients {
         open.filter_map(|(place, client)| client.waiting.map(|since| Wait { client: place as u32, since })).collect()
     }
 
-    /// Returns the number of clients that have not completed their fresh operation. An operation that a client gives up
+    /// Measures the work that the clients have left. It is 0 when they are settled. An operation that a client gives up
     /// does not lower it.
     pub fn unsettled_count(&self) -> u64 {
-        self.clients.iter().filter(|client| !client.fresh_done).count() as u64
+        let busy = self.clients.iter().filter(|client| !client.fresh_done).count() as u64;
+        busy + self.tour.as_ref().map_or(0, |tour| tour.kinds_left() + self.unserved().count() as u64)
     }
 
-    /// Describes each client that has not completed its fresh operation.
+    /// Iterates over the clients that have not completed their fresh operation.
+    fn unserved(&self) -> impl Iterator<Item = (ClientId, &Client)> {
+        let is_served = |id| self.tour.as_ref().is_some_and(|tour| tour.has_served(id));
+        let all = (0..).map(ClientId::new).zip(&self.clients);
+        all.filter(move |(id, client)| !client.fresh_done && !is_served(*id))
+    }
+
+    /// Describes each kind of operation that the tour still needs, and each client that has not completed its fresh
+    /// operation.
     pub fn unsettled(&self) -> Vec<String> {
-        let waiting = (0..).map(ClientId::new).zip(&self.clients).filter(|(_, client)| !client.fresh_done);
         let words = |(id, client): (ClientId, &Client)| match &client.open {
             Some(open) => {
                 format!(
@@ -82,7 +128,8 @@ impl Clients {
             }
             None => format!("{id} has completed no operation since the faults ended"),
         };
-        waiting.map(words).collect()
+        let kinds = self.tour.iter().flat_map(|tour| tour.unserved(self.names));
+        kinds.chain(self.unserved().map(words)).collect()
     }
 
     /// Makes a client read from one node until it succeeds.
