@@ -287,6 +287,13 @@ fn the_lesson_in_which_the_reader_repairs_the_code() {
         tab.run_edited(&broken.replace("=== terms.length", ">= 0"));
         assert!(tab.text("#editor .problem").contains("as it was"));
 
+        // The moves are impossible with two nodes, and too few for five. Neither repairs anything.
+        for (nodes, answer) in [("nodes: 2", "n3"), ("nodes: 5", "number of nodes")] {
+            tab.run_edited(&broken.replace("nodes: 3", nodes));
+            assert!(tab.text("#editor .problem").contains(answer), "{}", tab.text("#lesson"));
+            assert!(tab.text("#lesson-result").is_empty());
+        }
+
         let saves_vote =
             |vote: &str| broken.replace("{ term: node.term });\n}", &format!("{{ term: node.term, {vote} }});\n}}"));
         let stands = "cx.setTimer(\"election\", PATIENCE);\n    return";

@@ -31,6 +31,7 @@ const LESSON_WORDS = {
     en: "Repair the handlers, and leave the end of the script as it was, from `always` on.",
     zh: "请修复处理函数，并保持脚本从 `always` 开始的结尾不变。",
   },
+  size: { en: "Repair the handlers, and leave the number of nodes as it was.", zh: "请修复处理函数，并保持节点数量不变。" },
 };
 /** In milliseconds of real time. The reader must see the timers run. */
 const QUIET_IN_LESSONS = 3000;
@@ -50,6 +51,8 @@ class Course {
   hint;
   /** @type {Start | undefined} The run of the steps, which a repair must survive. */
   witness;
+  /** The number of nodes in that run. */
+  nodes = 0;
 
   /**
    * @param {Lesson} lesson
@@ -87,7 +90,7 @@ class Course {
   async next() {
     if (!this.step) return this.site.goOnAfter(this.lesson);
     this.place++;
-    if (this.asksForRepair) this.witness = this.site.start;
+    if (this.asksForRepair) [this.witness, this.nodes] = [this.site.start, window.app.run.nodes];
     else if (!this.step) await this.site.open(this.start);
     this.begin();
   }
@@ -157,7 +160,10 @@ class Course {
       code.slice(code.indexOf(this.lesson.challenge.keeps ?? "")).replaceAll(/\s/g, "");
     if (ending(text) !== ending(witness.text)) throw new Error(LESSON_WORDS.keep[site.language]);
 
+    this.state = "asks";
     await this.repeat({ ...witness, text });
+    // In a larger cluster, the moves would miss the mistake.
+    if (window.app.run.nodes !== this.nodes) throw new Error(LESSON_WORDS.size[site.language]);
     control("editor", HTMLDialogElement).close();
 
     const words = await this.judgeRepair({ ...witness, text });
@@ -169,8 +175,15 @@ class Course {
 
   /** @param {Start} start */
   async repeat(start) {
-    // After an earlier failure, the moves are impossible. A mistake in the text comes again without them.
-    await this.site.open(start).catch(() => this.site.open({ ...this.start, text: start.text }));
+    await this.site.open(start).catch(async (error) => {
+      // After an earlier failure, the moves are impossible. Without one, a run that lacks them proves nothing.
+      await this.site.open({ ...this.start, text: start.text });
+      if (!this.hasFailed) throw error;
+    });
+  }
+
+  get hasFailed() {
+    return ["violated", "stalled"].includes(this.site.branch?.outcome?.verdict ?? "");
   }
 
   /**
@@ -178,22 +191,20 @@ class Course {
    * @param {Start} start Its run with the moves of the steps.
    */
   async judgeRepair(start) {
-    const { site } = this;
-    const playground = /** @type {Playground} */ (site.playground);
-    const hasFailed = () => ["violated", "stalled"].includes(site.branch?.outcome?.verdict ?? "");
-    if (hasFailed()) return LESSON_WORDS.still;
+    const playground = /** @type {Playground} */ (this.site.playground);
+    if (this.hasFailed) return LESSON_WORDS.still;
 
     // Random faults seldom hit the moment that the reader has aimed at.
-    const { nodes } = window.app.run;
+    const { nodes } = this;
     for (let turn = 1; turn < nodes; turn++) {
       const turned = (/** @type {string} */ name) => `n${((Number(name.slice(1)) - 1 + turn) % nodes) + 1}`;
       await this.repeat({ ...start, interventions: start.interventions.replaceAll(/\bn\d+\b/g, turned) });
-      if (hasFailed()) return LESSON_WORDS.elsewhere;
+      if (this.hasFailed) return LESSON_WORDS.elsewhere;
     }
 
     await playground.open(0, 0);
-    if (!hasFailed()) playground.say(await playground.hunt(FUTURES_OF_REPAIR));
-    if (hasFailed()) return LESSON_WORDS.elsewhere;
+    if (!this.hasFailed) playground.say(await playground.hunt(FUTURES_OF_REPAIR));
+    if (this.hasFailed) return LESSON_WORDS.elsewhere;
     return playground.futuresPassed < FUTURES_OF_REPAIR ? LESSON_WORDS.unfinished : undefined;
   }
 
