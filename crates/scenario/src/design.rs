@@ -15,6 +15,9 @@ use std::path::{Path, PathBuf};
 /// The key of `config` that carries a script.
 pub const SCRIPT: &str = "script";
 
+/// The keys of `workload` whose defaults depend on the timeout of the design.
+pub const PACE: [&str; 3] = ["think", "timeout", "deadline"];
+
 /// The length of the longest script, in bytes.
 const SOURCE_MAX: usize = 256 * 1024;
 
@@ -106,7 +109,7 @@ pub(crate) fn include_script(document: &mut Value, origin: &str) -> Result<(), P
 /// because most sketches never forget one, and each step copies the whole state.
 pub(crate) fn choose_pace(scenario: &mut Scenario, timeout: Nanos, harness: &Harness) {
     let is_open = |key: &str| !scenario.states(&format!("workload.{key}"));
-    let [think, attempt, deadline] = ["think", "timeout", "deadline"].map(is_open);
+    let [think, attempt, deadline] = PACE.map(is_open);
     let (file, usual) = (&mut scenario.file, WorkloadConfig::default());
     if file.schedule.is_some() {
         return;

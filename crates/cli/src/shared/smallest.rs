@@ -16,6 +16,7 @@ use splitbrain_report::run::{command, program, quoted_path, required};
 use splitbrain_report::told::Teller;
 use splitbrain_report::why::Explanation;
 use splitbrain_report::{scenario::text, shrunk, story, table::count, table::number};
+use splitbrain_scenario::design::PACE;
 use splitbrain_scenario::{Expect, RunOptions, Runnable, Scenario, ScenarioFile};
 use splitbrain_search::shrink::{
     Failure as Found, Load, Part, Phase, Schedule, first_failure, freeze_faults, parts, shrink_settings, shrink_timed,
@@ -216,11 +217,12 @@ fn usual_path(scenario: &Scenario, shrunk: &Shrunk) -> PathBuf {
 
 /// Writes a shrunk run as a scenario.
 pub(crate) fn write(scenario: &Scenario, shrunk: &Shrunk, path: &Path) -> Result<(), Failure> {
-    write_files(&[NewFile::data(path.to_owned(), &text(&concise(scenario, &shrunk.smallest)))])
+    write_files(&[NewFile::data(path.to_owned(), &text(&concise(scenario, shrunk)))])
 }
 
 /// Describes a shrunk run as JSON, with the scenario that repeats it.
-pub(crate) fn as_json(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk) -> Value {
+pub(crate) fn as_json(scenario: &Scenario, shrunk: &Shrunk) -> Value {
+    let Shrunk { failed, smallest } = shrunk;
     json!({
         "check": failed.reason.check,
         "evidence": smallest.evidence,
@@ -230,7 +232,7 @@ pub(crate) fn as_json(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk)
         "cycle": smallest.lasso().map(|(_, cycle)| cycle),
         "minimal": smallest.is_minimal,
         "interrupted": interrupt::is_set(),
-        "file": concise(scenario, smallest),
+        "file": concise(scenario, shrunk),
     })
 }
 
@@ -365,7 +367,7 @@ fn section(label: &str, story: &[String], most: usize) -> Vec<String> {
 }
 
 /// Returns the scenario as JSON, without values that are the defaults.
-fn concise(scenario: &Scenario, smallest: &Smallest) -> Value {
+fn concise(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk) -> Value {
     let mut file = smallest.file.clone();
     let check = file.expect.violates.as_deref().map_or("stalls".to_owned(), |name| format!("violates {name}"));
     let what = if file.schedule.is_some() { "schedule" } else { "scenario" };
@@ -375,6 +377,10 @@ fn concise(scenario: &Scenario, smallest: &Smallest) -> Value {
         (Ok(Value::Object(file)), Ok(Value::Object(mut default))) => {
             // Scripts read which checks count.
             default["expect"]["holds"] = Value::Null;
+            // A design has its own defaults for these, unless a schedule decides.
+            for key in PACE.into_iter().filter(|_| failed.is_design && smallest.file.schedule.is_none()) {
+                default["workload"][key] = Value::Null;
+            }
             stamped(Value::Object(without_defaults(file, &default)))
         }
         (file, _) => file.unwrap_or_default(),
