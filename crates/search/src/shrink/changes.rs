@@ -95,7 +95,9 @@ fn fewer_nodes(failure: &Failure) -> Vec<ScenarioFile> {
 /// Removes keys, and kinds of operations.
 fn fewer_keys(failure: &Failure) -> Vec<ScenarioFile> {
     let mut all = variants(failure, 1..failure.file.workload.keys.min(3), |file, keys| file.workload.keys = keys);
-    all.extend(variants(failure, failure.file.workload.mix.keys(), |file, kind| {
+    // The requests of a design may need each other. Without `release`, even a correct lock stalls.
+    let kinds = failure.file.workload.mix.keys().filter(|_| !(failure.is_design && failure.reason.is_stall()));
+    all.extend(variants(failure, kinds, |file, kind| {
         file.workload.mix.remove(kind);
     }));
     all
