@@ -302,10 +302,17 @@ pub fn failed_check(summary: &Summary, expect: &Expect) -> Option<&'static str> 
     }
 }
 
-/// Returns the time of the last fault, or of the last answer to a client.
+/// Returns the time of the last fault, or of the last answer to a client. Answers that go on until the end are a part
+/// of the stall: only some kinds of request are served then.
 fn time_of_last_change(lines: &[Line]) -> Nanos {
-    let last = lines.iter().rfind(|line| is_fault(&line.what) || matches!(line.what, TraceEvent::Answered { .. }));
-    last.map_or(Nanos::ZERO, |line| line.time)
+    let last = |is_it: fn(&TraceEvent) -> bool| {
+        lines.iter().rfind(|line| is_it(&line.what)).map_or(Nanos::ZERO, |line| line.time)
+    };
+    let (fault, answer) = (last(is_fault), last(|what| matches!(what, TraceEvent::Answered { .. })));
+
+    let end = last(|_| true);
+    let go_on = answer >= fault && (end - answer) * 10 < end - fault;
+    if go_on { fault } else { fault.max(answer) }
 }
 
 /// Returns the start of the longest time without an answer to a client, and the index of the line that ends it.
