@@ -1,7 +1,7 @@
 //! After the faults, a script must serve every kind of its requests. Those that wait for others are no false alarm.
 
 use crate::{expect_in, folder};
-use std::fs::write;
+use std::fs::{read_to_string, write};
 use std::path::PathBuf;
 
 fn with_protocol(test: &str, keys: &str) -> PathBuf {
@@ -18,9 +18,7 @@ fn with_second_request(test: &str, body: &str) -> PathBuf {
 
 #[test]
 fn a_kind_of_request_that_is_never_served_is_a_stall() {
-    for (body, evidence) in
-        [("", "unknown, 0 refused)"), ("cx.refuse(request);", "refused; if that is right, reply instead")]
-    {
+    for (body, evidence) in [("", "unanswered, 0 refused)"), ("cx.refuse(request);", "(0 unanswered, ")] {
         let folder = with_second_request("never", body);
         for options in ["--seed 1", "--set workload.clients=1", "--set workload.rate=5", "--set run.after_faults=1s"] {
             let report = expect_in(&folder, &format!("run s.js {options}"), 3, "no `other` has been served since");
@@ -58,6 +56,40 @@ fn a_store_that_only_reads_after_a_crash_is_stalled() {
 }
 
 #[test]
+fn a_shrunk_stall_repeats_and_keeps_the_requests_that_a_repair_needs() {
+    // A job that times out keeps its slot. The failure depends on the pauses of the clients.
+    let queue = "nodes: 1, assumes: ['no-crashes'], start: () => ({ slots: 2, taken: [] }), requests: {
+        take(node, request, cx) {
+          if (node.slots === 0) return cx.refuse(request);
+          node.slots--;
+          node.taken.push(request.number);
+          cx.setTimer('expire', 1000, request.number);
+          cx.reply(request);
+        },
+        ack(node, request, cx) {
+          if (node.taken.shift()) node.slots++;
+          cx.reply(request);
+        },
+      },
+      timers: { expire(node, job) { node.taken = node.taken.filter((other) => other !== job); } },";
+    let folder = with_protocol("shrunk", queue);
+
+    for first in [0, 20, 40] {
+        let hunt = format!("hunt s.js --seeds {first}..1000 --out {first}.json");
+        let report = expect_in(&folder, &hunt, 3, "no `take` has been served");
+        assert!(report.contains("asks: ack") && report.contains("repeat without progress"), "{report}");
+        expect_in(&folder, &format!("run {first}.json"), 0, "as expected");
+
+        // Without this key, the file would get the longer pauses of a script, and so another run.
+        assert!(read_to_string(folder.join(format!("{first}.json"))).unwrap().contains("think"));
+    }
+
+    let repaired = queue.replace("cx.setTimer('expire', 1000, request.number);", "");
+    write(folder.join("s.js"), format!("protocol({{ {repaired} }});")).unwrap();
+    expect_in(&folder, "replay 0.json", 4, "cannot tell");
+}
+
+#[test]
 fn requests_that_need_each_other_are_no_stall() {
     let refusing =
         "nodes: 1, start: () => ({ stage: 0 }), requests: Object.fromEntries(['c', 'b', 'a'].map((name, place) =>
@@ -88,8 +120,18 @@ fn requests_that_need_each_other_are_no_stall() {
         requests: Object.fromEntries(['a', 'b', 'c', 'd'].map((name, place) =>
           [name, (node, request, cx) => { if (cx.index === 3 - place) cx.reply(request); }]))";
 
-    for (name, keys) in [("refusing", refusing), ("lock", lock), ("signal", signal), ("spread", spread)] {
-        let folder = with_protocol(name, keys);
+    // Every node replies to `release`, but only n2 frees its lock, which it holds from the start.
+    let holder = "nodes: 3, start: () => ({ isHeld: true }), requests: {
+        acquire(node, request, cx) {
+          if (node.isHeld) return cx.refuse(request);
+          node.isHeld = true;
+          cx.reply(request);
+        },
+        release(node, request, cx) { node.isHeld = cx.id !== 'n2'; cx.reply(request); },
+    }";
+
+    for keys in [refusing, lock, signal, spread, holder] {
+        let folder = with_protocol("correct", keys);
         expect_in(&folder, "hunt s.js --seeds 0..100 --no-shrink", 0, "verdict    pass");
         expect_in(&folder, "sweep s.js --seeds 0..20 --set workload.clients=1", 0, "pass");
     }

@@ -62,8 +62,11 @@ impl Clients {
             tour.abandon(open.request, open.kind);
         }
         if self.settled_from.is_some_and(|from| open.begun >= from) {
-            tour.ended(id, open.kind, stage, self.rotation.count);
-            self.clients[id.index()].fresh_done = tour.is_over_for(id);
+            let client = &mut self.clients[id.index()];
+            if tour.ended(id, open.kind, stage, self.rotation.count) {
+                client.take_turn(&self.rotation);
+            }
+            client.fresh_done = tour.is_over_for(id);
         }
     }
 

@@ -1,8 +1,9 @@
 //! The settling phase of a user's design with several kinds of request: each kind must be served once more.
 //!
 //! Nobody knows which kinds prove that the design works, or which of them need each other, as `release` needs
-//! `acquire`. Random requests could miss the one that helps, so each client goes through all kinds in turn. It tries a
-//! kind at one node after another, and goes on when it is served or has asked them all.
+//! `acquire`. Random requests could miss the one that helps, so each client goes through all kinds in turn. It makes a
+//! request of one kind at every node, because only one of them may hold the lock. It goes on to the next kind at once
+//! if it is the first to be served this one.
 
 use splitbrain_core::node::{ClientId, RequestId, SortedMap};
 use splitbrain_core::spec::history::Stage;
@@ -30,7 +31,7 @@ struct Failures {
 struct Place {
     /// `None` until its first request of the phase has ended, which is drawn.
     next: Option<usize>,
-    /// The number of nodes that have not served that kind.
+    /// The number of nodes that it has asked for that kind.
     asked: u32,
     is_served: bool,
 }
@@ -55,23 +56,24 @@ impl Tour {
         self.has_served(client) && self.unserved.is_empty()
     }
 
-    /// Registers the end of a request that began in the settling phase. Clients ask `nodes` nodes in turn.
-    pub fn ended<R>(&mut self, client: ClientId, kind: usize, stage: &Stage<R>, nodes: u32) {
+    /// Registers the end of a request that began in the settling phase. Clients ask `nodes` nodes in turn. Returns
+    /// whether the client must leave a node that has served it.
+    pub fn ended<R>(&mut self, client: ClientId, kind: usize, stage: &Stage<R>, nodes: u32) -> bool {
         let is_served = matches!(stage, Stage::Ok(_));
-        if is_served {
-            self.unserved.remove(&kind);
-        } else if let Some(failures) = self.unserved.get_mut(&kind) {
+        let is_first = is_served && self.unserved.remove(&kind).is_some();
+        if let Some(failures) = self.unserved.get_mut(&kind) {
             *if matches!(stage, Stage::Fail) { &mut failures.refused } else { &mut failures.unknown } += 1;
         }
 
-        let Some(place) = self.places.get_mut(client.index()) else { return };
+        let Some(place) = self.places.get_mut(client.index()) else { return false };
         place.is_served |= is_served;
         place.asked += 1;
         place.next = Some(kind);
-        if is_served || place.asked == nodes {
+        if is_first || place.asked == nodes {
             place.asked = 0;
             place.next = self.kinds.iter().find(|later| **later > kind).or(self.kinds.first()).copied();
         }
+        is_served && !is_first
     }
 
     pub fn abandon(&mut self, request: RequestId, kind: usize) {
@@ -93,9 +95,8 @@ impl Tour {
     /// Describes each kind that must still be served.
     pub fn unserved(&self, names: &[&str]) -> Vec<String> {
         let words = |(kind, Failures { unknown, refused }): (&usize, &Failures)| {
-            let advice = if *refused > 0 { "; if that is right, reply instead" } else { "" };
             let name = names[*kind];
-            format!("no `{name}` has been served since the faults ended ({unknown} unknown, {refused} refused{advice})")
+            format!("no `{name}` has been served since the faults ended ({unknown} unanswered, {refused} refused)")
         };
         self.unserved.iter().map(words).collect()
     }
