@@ -32,6 +32,24 @@ fn a_kind_of_request_that_is_never_served_is_a_stall() {
 }
 
 #[test]
+fn a_search_in_which_a_kind_is_always_late_does_not_pass() {
+    let keys = "nodes: 1, start: () => ({ open: {} }), settings: { delay: 2000 },
+        requests: {
+          ping(node, request, cx) { cx.reply(request); },
+          other(node, request, cx) {
+            node.open[request.id] = request;
+            cx.setTimer('t', cx.settings.delay, request.id);
+          },
+        },
+        timers: { t(node, id, cx) { cx.reply(node.open[id]); delete node.open[id]; } }";
+    let (folder, missing) = (with_protocol("late", keys), "(other before its timeout)` must");
+
+    expect_in(&folder, "sweep s.js --seeds 0..10", 5, missing);
+    expect_in(&folder, "hunt s.js --seeds 0..30", 5, missing);
+    expect_in(&folder, "hunt s.js --seeds 0..30 --set delay=100", 0, "verdict    pass");
+}
+
+#[test]
 fn a_store_that_only_reads_after_a_crash_is_stalled() {
     let folder = with_protocol(
         "read-only",
@@ -133,6 +151,8 @@ fn requests_that_need_each_other_are_no_stall() {
     for keys in [refusing, lock, signal, spread, holder] {
         let folder = with_protocol("correct", keys);
         expect_in(&folder, "hunt s.js --seeds 0..100 --no-shrink", 0, "verdict    pass");
-        expect_in(&folder, "sweep s.js --seeds 0..20 --set workload.clients=1", 0, "pass");
+        // A client that is alone cannot be woken while it waits, so its runs show nothing about `wait`.
+        let (code, verdict) = if keys == signal { (5, "verdict    vacuous") } else { (0, "verdict    pass") };
+        expect_in(&folder, "sweep s.js --seeds 0..20 --set workload.clients=1", code, verdict);
     }
 }

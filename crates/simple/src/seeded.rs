@@ -6,12 +6,13 @@ use crate::setup::{Subject, invalid};
 use crate::shrink::explain;
 use crate::{Failure, FailureKind, Passed};
 use rayon::prelude::*;
+use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::swarm::{Choices, Swarm};
 use splitbrain_scenario::{Finished, Runnable, VerdictKind, plans};
 use splitbrain_search::sweep::Repeat;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Method {
@@ -117,12 +118,14 @@ struct Tally {
     has_effective_fault: AtomicBool,
     /// Whether a client has completed an operation before the faults ended.
     has_served: AtomicBool,
+    sometimes: Mutex<Sometimes>,
 }
 
 impl Tally {
     fn add(&self, summary: &Summary) {
         self.seeds.fetch_add(1, Ordering::Relaxed);
         self.steps.fetch_add(summary.steps, Ordering::Relaxed);
+        self.sometimes.lock().unwrap_or_else(PoisonError::into_inner).merge(&summary.sometimes);
         if !summary.faults.is_empty() {
             raise(&self.has_faults);
         }
@@ -136,10 +139,13 @@ impl Tally {
 
     fn require_substance(&self, subject: &Subject) -> Result<(), Box<Failure>> {
         subject.require_substance()?;
+        let missed = self.sometimes.lock().unwrap_or_else(PoisonError::into_inner).missed().next();
         let why = if subject.setup.shape.has_clients() && !is_raised(&self.has_served) {
             "no client has completed an operation before the faults ended"
         } else if is_raised(&self.has_faults) && !is_raised(&self.has_effective_fault) {
             "no fault had an effect in any seed: choose another plan, or `no_faults`"
+        } else if let Some(missed) = &missed {
+            missed
         } else {
             return Ok(());
         };

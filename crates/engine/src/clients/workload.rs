@@ -103,6 +103,8 @@ pub(crate) struct Clients {
     settled_from: Option<Nanos>,
     /// `None` unless clients must go through all kinds of operation in that phase.
     tour: Option<Box<Tour>>,
+    /// The kinds that the tour requires. They outlast it.
+    required: Vec<&'static str>,
     /// The only operation that is left, during the final reads.
     final_read: Option<OpId>,
     /// The reads that no client has begun. `None` before the read-back.
@@ -157,9 +159,8 @@ impl Clients {
             config.operations = config.clients.into();
         }
         let client = |number| {
-            let mut client = Client::new(number, seed, nodes, number < config.bound || config.once);
-            client.bound = number < config.bound;
-            client
+            let bound = number < config.bound;
+            Client { bound, ..Client::new(number, seed, nodes, bound || config.once) }
         };
         let Weights { weights, fresh_weights, has_progress } = Weights::of(family, &config);
 
@@ -186,6 +187,7 @@ impl Clients {
             faults_ended: None,
             settled_from: None,
             tour: None,
+            required: Vec::new(),
             final_read: None,
             unread: None,
             repeats_reads: true,

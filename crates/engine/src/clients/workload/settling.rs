@@ -2,9 +2,11 @@
 
 use crate::clients::operations::ReplyId;
 use crate::clients::workload::{Client, Clients, Open, Tour};
-use crate::observe::liveness::Wait;
+use crate::observe::liveness::{EVERY_KIND_SERVED, LIVENESS, Wait};
+use crate::observe::requests::Outcome;
 use splitbrain_core::node::{ClientId, Nanos, NodeId};
 use splitbrain_core::spec::history::Stage;
+use splitbrain_core::spec::sometimes::{PropertyKind, Sometimes};
 
 /// A client's timeout lasts five of the design's own by default, so a pause in the tour lasts one.
 const PAUSES_PER_TIMEOUT: u64 = 5;
@@ -51,6 +53,17 @@ impl Clients {
     pub fn plan_tour(&mut self, needs_every_kind: bool) {
         if self.config.script.is_none() && self.config.clients > 0 {
             self.tour = Tour::of(&self.fresh_weights, self.config.clients, needs_every_kind).map(Box::new);
+            self.required.extend(self.tour.iter().flat_map(|tour| tour.kinds_left()).map(|kind| self.names[kind]));
+        }
+    }
+
+    /// Requires that a client completes each kind in some run of a search. A late reply is enough for the tour, but a
+    /// kind whose replies are always late serves nobody.
+    pub fn add_requirements(&self, sometimes: &mut Sometimes) {
+        for kind in &self.required {
+            let is_done = self.rows.iter().any(|row| row.kind == *kind && row.outcome == Outcome::Ok);
+            let name = format!("{} ({kind} before its timeout)", LIVENESS[EVERY_KIND_SERVED].name);
+            sometimes.note_property(&name, PropertyKind::Sometimes, is_done.then_some(true));
         }
     }
 
@@ -106,7 +119,7 @@ impl Clients {
     /// does not lower it.
     pub fn unsettled_count(&self) -> u64 {
         let busy = self.clients.iter().filter(|client| !client.fresh_done).count() as u64;
-        busy + self.tour.as_ref().map_or(0, |tour| tour.kinds_left() + self.unserved().count() as u64)
+        busy + self.tour.as_ref().map_or(0, |tour| (tour.kinds_left().count() + self.unserved().count()) as u64)
     }
 
     /// Iterates over the clients that have not completed their fresh operation.

@@ -88,8 +88,8 @@ impl Tour {
         }
     }
 
-    pub fn kinds_left(&self) -> u64 {
-        self.unserved.len() as u64
+    pub fn kinds_left(&self) -> impl Iterator<Item = usize> {
+        self.unserved.keys().copied()
     }
 
     /// Describes each kind that must still be served.

@@ -38,6 +38,9 @@ impl TimedRun<'_> {
         self.losses.add_to(&mut world, &mut summary);
         let replica_sets = world.nodes.oracle().replica_sets();
 
+        if summary.ending == Ending::Completed {
+            world.clients.add_requirements(&mut summary.sometimes);
+        }
         let requests = world.clients.take_requests(world.cluster.now, world.setup.run_for);
         let outage = requests.longest_outage();
         summary.clients.longest_gap = (outage.end - outage.start, outage.start);
