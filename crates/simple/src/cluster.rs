@@ -186,7 +186,7 @@ impl<A: Actor> Cluster<A> {
     }
 
     /// Sets a value of the scenario below `network`, `disk`, `faults`, `workload` or `run`, as `--set` does:
-    /// `set("disk.sync", "5ms")`. The value is JSON or a plain string.
+    /// `set("disk.sync", "5ms")`. The value is JSON or a plain string. `expect.except` can be set too.
     pub fn set(mut self, path: &str, value: &str) -> Self {
         self.setup.overrides.push(format!("{path}={value}"));
         self

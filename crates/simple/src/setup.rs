@@ -94,7 +94,7 @@ impl Setup {
 
         for change in &self.overrides {
             let section = change.split(['.', '[', '+', '=']).next().unwrap_or_default();
-            if !SECTIONS.contains(&section) {
+            if !SECTIONS.contains(&section) && !change.starts_with("expect.except") {
                 return Err(format!("`set`: {}", unknown("section", section, &SECTIONS)));
             }
             if section == "workload" && !self.shape.has_clients() {

@@ -103,3 +103,49 @@ fn clients_ask_their_role_and_must_be_served() {
     failure(desk(false).clients_at("desk").try_sweep(), FailureKind::Stalled, None);
     failure(desk(true).clients_at("attic").try_sweep(), FailureKind::Invalid, None);
 }
+
+/// It answers `look` at once. It answers `buy` after the delay in its settings, or refuses it without one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Shop {
+    waiting: Option<RequestId>,
+    has_visitors: bool,
+}
+
+impl Actor for Shop {
+    type Message = ();
+
+    fn start(_: &mut Cx<Self>) -> Self {
+        Shop { waiting: None, has_visitors: false }
+    }
+
+    fn on_own_request(&mut self, request: RequestId, name: &'static str, _: u64, cx: &mut Cx<Self>) {
+        self.has_visitors = true;
+        match (name, *cx.settings::<Option<Nanos>>()) {
+            ("look", _) => cx.answer(request, "open"),
+            (_, Some(delay)) if self.waiting.is_none() => {
+                self.waiting = Some(request);
+                cx.set_timer("sell", delay);
+            }
+            _ => cx.refuse(request),
+        }
+    }
+
+    fn on_timer(&mut self, _: &'static str, cx: &mut Cx<Self>) {
+        cx.answer(self.waiting.take().unwrap(), "sold");
+    }
+
+    fn on_message(&mut self, _: NodeId, (): (), _: &mut Cx<Self>) {}
+}
+
+#[test]
+fn every_kind_must_be_served_unless_a_test_says_otherwise() {
+    let shop = |millis: Option<u64>| {
+        let cluster = Cluster::<Shop>::new(1).own_requests(&["look", "buy"]).no_faults().seeds(0..10);
+        cluster.settings(millis.map(Nanos::from_millis))
+    };
+
+    shop(Some(10)).sweep();
+    failure(shop(Some(2000)).try_sweep(), FailureKind::Vacuous, None);
+    failure(shop(None).try_sweep(), FailureKind::Stalled, None);
+    shop(None).set("expect.except", r#"["every-kind-served"]"#).sweep();
+}
