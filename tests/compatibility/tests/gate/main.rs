@@ -11,6 +11,67 @@ mod options;
 mod release;
 mod transcript;
 
+mod release_9de6826a {
+    use crate::release::Release;
+    use crate::{options, transcript};
+
+    const RELEASE: Release = Release {
+        name: "9de6826a",
+        programs: &[
+            // This file has not changed since 1638fea.
+            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
+            ("saga", env!("CARGO_BIN_EXE_saga-9de6826a")),
+        ],
+    };
+
+    #[test]
+    fn every_option_is_accepted() {
+        options::check(&RELEASE, "options.txt");
+    }
+
+    #[test]
+    fn examples_give_the_same_results() {
+        transcript::check(&RELEASE, "examples");
+    }
+
+    #[test]
+    fn json_output_keeps_its_keys() {
+        transcript::check(&RELEASE, "json");
+    }
+
+    #[test]
+    fn scenarios_give_the_same_runs() {
+        transcript::check(&RELEASE, "scenarios");
+    }
+
+    #[test]
+    fn scripts_give_the_same_results() {
+        transcript::check(&RELEASE, "scripts");
+    }
+
+    #[test]
+    fn schedules_play() {
+        transcript::check(&RELEASE, "schedules");
+    }
+
+    #[test]
+    fn failures_branches_and_links_give_the_same_runs() {
+        transcript::check(&RELEASE, "replays");
+    }
+
+    #[test]
+    fn hunts_continue_coverage_and_know_failures() {
+        transcript::check(&RELEASE, "nights");
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    #[ignore = "needs Python and namespaces"]
+    fn failures_and_coverage_of_servers_open() {
+        transcript::check(&RELEASE, "servers");
+    }
+}
+
 mod release_39550568 {
     use crate::release::Release;
     use crate::{links, options, transcript};

@@ -1,0 +1,3 @@
+protocol: hash-ring
+nodes: 5
+duration: 1s

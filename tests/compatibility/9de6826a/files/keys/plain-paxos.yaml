@@ -1,0 +1,3 @@
+protocol: paxos
+nodes: 5
+duration: 1s

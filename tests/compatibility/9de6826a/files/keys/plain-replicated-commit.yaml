@@ -1,0 +1,3 @@
+protocol: replicated-commit
+nodes: 5
+duration: 1s

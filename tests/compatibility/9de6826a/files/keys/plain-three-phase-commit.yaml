@@ -1,0 +1,3 @@
+protocol: three-phase-commit
+nodes: 5
+duration: 1s

@@ -1,0 +1,3 @@
+protocol: two-phase-commit
+nodes: 5
+duration: 1s

@@ -1,0 +1,1 @@
+protocol({ start: () => ({}), requests: { ask(node) { node.missing.count++; } } });
