@@ -25,6 +25,7 @@ pub(crate) mod scripts;
 pub(crate) mod set_aside;
 pub(crate) mod signals;
 pub(crate) mod smallest;
+pub(crate) mod stored_run;
 pub(crate) mod travel;
 pub(crate) mod vary;
 pub(crate) mod workers;

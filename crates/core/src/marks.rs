@@ -47,7 +47,7 @@ macro_rules! planted {
     };
 }
 
-/// Behaves as the releases up to this revision did, for the stored files that need it. The forms are those of
+/// Behaves as the releases up to this revision did, for the schedules that need it. The forms are those of
 /// `planted!`.
 #[doc(hidden)]
 #[macro_export]
@@ -70,13 +70,6 @@ impl<N: Node> Context<'_, N> {
             panic!("no write precedes the mark")
         };
         *barrier = false;
-    }
-
-    /// Returns whether a former revision must also make the mistakes that were corrected since. Schedules need them,
-    /// and so do the failures of planted bugs. In any other run, they could raise a false alarm.
-    #[doc(hidden)]
-    pub fn repeats_mistakes(&self) -> bool {
-        self.surroundings().is_none_or(|surroundings| !surroundings.corrects_mistakes)
     }
 
     /// Takes back the preceding [`Context::set_timer`].

@@ -29,7 +29,7 @@ pub struct Blueprint {
     pub(crate) operations: Rc<dyn Operations>,
     /// Creates the nodes. This runs code of the protocol and its family, which may panic.
     pub(crate) build: Box<dyn FnOnce(Layout) -> Box<dyn Nodes>>,
-    /// The revision of the protocol that runs.
+    /// The revision of the protocol with which a schedule plays. A run from a seed ignores it.
     pub revision: Revision,
     /// Whether clients read back what they have written at the end of a timed run.
     pub read_back: bool,

@@ -24,7 +24,7 @@ pub struct NodeKind {
     pub varies_config: bool,
     /// Whether an experiment may choose the clients that suit its measure. A program was written for its own.
     pub varies_workload: bool,
-    /// Whether a stored run may need a former behaviour of the nodes. Releases do not change an external program.
+    /// Whether a schedule may need a former behaviour of the nodes. Releases do not change an external program.
     pub has_former_behaviours: bool,
     /// Whether the lines of a trace can leave during the run. A run of programs begins again when it finds a yield
     /// point, and a sink cannot take anything back.
@@ -69,8 +69,6 @@ pub struct NodeKind {
     pub takes_orders: bool,
     /// Whether the configuration defines checks and the names of logged facts.
     pub has_own_checks: bool,
-    /// Whether a separate program, the driver, performs the operations of clients.
-    pub(crate) has_drivers: bool,
     /// Whether each node can run its own executables, so that all of them must be looked for.
     pub(crate) has_programs_per_node: bool,
     /// Whether the nodes start once before a search. A server that cannot start would fail every seed, and slowly.
@@ -139,7 +137,6 @@ impl NodeKind {
             has_places: is_server,
             takes_orders: is_server,
             has_own_checks: is_server,
-            has_drivers: is_program && is_server,
             has_programs_per_node: is_server,
             needs_trial_start: is_server,
             shrinks_by_time: is_server,

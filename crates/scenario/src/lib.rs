@@ -36,6 +36,7 @@ mod runnable;
 pub mod schema;
 mod script;
 mod short_names;
+mod stamp;
 pub mod swarm;
 mod syntax;
 mod timeouts;

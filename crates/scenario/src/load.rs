@@ -27,7 +27,7 @@ use problems::{counts, placed};
 pub(crate) use reader::{ReadError, read};
 use serde_json::Value;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{FormerBehaviour, SortedSet};
+use splitbrain_core::node::SortedSet;
 use splitbrain_engine::config::WorkloadConfig;
 use std::path::Path;
 pub use strict::Strict;
@@ -61,11 +61,9 @@ pub struct Scenario {
     /// What a swarm has drawn for the plan `episodes`.
     pub(crate) episodes: Option<Box<crate::plan::grammar::Episodes>>,
     /// The digest of the run, if the scenario comes from a failure file.
-    pub(crate) recorded_digest: Option<String>,
+    pub recorded_digest: Option<String>,
     /// Whether this is a variant that a search has made, and not what its file says.
     pub(crate) is_variant: bool,
-    /// The former behaviour of the protocol that gives this digest. It is known once the scenario is prepared.
-    pub(crate) former: Option<FormerBehaviour>,
 }
 
 impl Scenario {
@@ -161,7 +159,6 @@ impl Scenario {
             episodes: None,
             recorded_digest: None,
             is_variant: false,
-            former: None,
         }
     }
 
@@ -223,10 +220,10 @@ impl Scenario {
 
     /// Returns a variant of the scenario with the same name and overrides. Its protocol must still resolve it.
     pub(crate) fn with_document(&self, document: Value) -> Self {
-        let Scenario { id, overrides, needs_programs, text, former, .. } = self;
+        let Scenario { id, overrides, needs_programs, text, .. } = self;
         let (id, overrides, text) = (id.clone(), overrides.clone(), text.clone());
         let variant = Scenario::of_document(document, &self.origin);
-        Scenario { id, overrides, text, needs_programs: *needs_programs, former: *former, is_variant: true, ..variant }
+        Scenario { id, overrides, text, needs_programs: *needs_programs, is_variant: true, ..variant }
     }
 
     /// Returns a variant of the scenario with this file, and the same name and overrides.

@@ -55,7 +55,6 @@ impl Scenario {
         config::respell_names(&mut self.file, protocol);
         if protocol.kind().needs_programs {
             found.extend(programs::rename_keys(&mut self.file, protocol).err());
-            host::keep_real_cpu(&mut self.file);
         } else {
             let transport = self.file.network.transport;
             self.file.faults.iter_mut().for_each(|fault| choose_end_of_node(fault, transport));

@@ -10,7 +10,7 @@ use serde_json::json;
 use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::monitor::Monitor;
-use splitbrain_core::node::{Chance, Delays, Nanos, Need, Revision, within};
+use splitbrain_core::node::{Chance, Delays, FormerBehaviour, Nanos, Need, Revision, within};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, Transport, WorkloadConfig};
 use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
@@ -53,7 +53,6 @@ impl Prepared {
         let monitor = Rc::new(Monitor {
             logs_details: options.details,
             uses_snapshots: options.snapshots,
-            is_former: self.former.is_some(),
             progress: options.progress,
             inspection: options.inspection.clone(),
             ..Monitor::default()
@@ -88,8 +87,7 @@ impl Prepared {
 
     fn run_timed(&self, seed: u64, options: &mut RunOptions, surroundings: &Surroundings) -> AnyOutcome {
         let mut blueprint = self.timed_blueprint(seed);
-        let Surroundings { salt, corrects_mistakes, .. } = blueprint.surroundings;
-        blueprint.surroundings = Surroundings { salt, corrects_mistakes, ..surroundings.clone() };
+        blueprint.surroundings = Surroundings { salt: blueprint.surroundings.salt, ..surroundings.clone() };
         let limits = |is_needed: fn(&Metric) -> bool| self.limits.iter().any(|limit| is_needed(&limit.metric));
         blueprint.counts_losses = options.counts_losses || limits(Metric::counts_losses);
         blueprint.tells_story = options.story || limits(|metric| matches!(metric, Metric::OfFamily(_)));
@@ -290,19 +288,20 @@ impl Prepared {
 
     /// Prepares the protocol for a schedule.
     pub(crate) fn scripted_blueprint(&self) -> Blueprint {
+        self.blueprint_of(self.former)
+    }
+
+    pub(crate) fn blueprint_of(&self, former: Option<FormerBehaviour>) -> Blueprint {
         let mut blueprint = self.config.blueprint();
-        blueprint.revision = self.former.map_or(Revision::Current, |former| former.revision);
+        blueprint.revision = former.map_or(Revision::Current, |former| former.revision);
         blueprint
     }
 
     /// Prepares the protocol for a timed run.
     pub(crate) fn timed_blueprint(&self, seed: u64) -> Blueprint {
-        let mut blueprint = self.scripted_blueprint();
-        blueprint.surroundings.corrects_mistakes = self.former.is_some() && self.scenario.file.without_bugs().is_none();
-        if blueprint.revision > Revision::Fourth {
-            blueprint.surroundings.salt = if self.protocol().uses_salt { seed } else { 0 };
-            blueprint.damages_named_disks = self.scenario.file.disk.budget.is_none();
-        }
+        let mut blueprint = self.config.blueprint();
+        blueprint.surroundings.salt = if self.protocol().uses_salt { seed } else { 0 };
+        blueprint.damages_named_disks = self.scenario.file.disk.budget.is_none();
         blueprint.read_back = self.scenario.file.run.read_back;
         blueprint.cut_off = self.scenario.file.run.cut_off;
         blueprint.harness = self.harness();

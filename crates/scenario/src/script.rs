@@ -38,8 +38,9 @@ fn parse_line(protocol: &ProtocolType, file: &ScenarioFile, line: &str) -> Resul
     let op = (protocol.parse_op)(&text)?;
 
     // An invented token covers writes that are still to come, and the checks would blame the protocol for their loss.
+    // A failure that has been shrunk may have lost the lines of such writes, and it expects its violation.
     let seen = (protocol.writes_seen)(&text);
-    if seen > 0 && !file.is_generated() && seen > operations_before(file, at) {
+    if seen > 0 && file.expect.violates.is_none() && seen > operations_before(file, at) {
         return Err(format!("the token of `{text}` has {seen} writes: expected only those of earlier lines"));
     }
     Ok(TimedOp { at, client, node, op })

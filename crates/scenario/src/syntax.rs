@@ -82,11 +82,6 @@ pub fn json_of<T: serde::de::DeserializeOwned>(text: &str) -> serde_json::Result
     }
 }
 
-/// Returns whether a text is JSON, with or without comments.
-pub(crate) fn is_json(text: &str) -> bool {
-    serde_json::from_str::<serde::de::IgnoredAny>(&plain_json(text)).is_ok()
-}
-
 pub(crate) fn items(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
     list.and_then(Value::as_array_mut).into_iter().flatten()
 }

@@ -178,25 +178,22 @@ impl Branches {
     #[doc(hidden)]
     pub fn interventions(&self, branch: u32) -> Result<String, String> {
         let changes = self.get(branch)?.changes.clone();
-        let link =
-            if self.trunk.is_of_former_link || changes.is_empty() { json!(changes) } else { json!(Link { changes }) };
-        Ok(link.to_string())
+        let demanding = self.trunk.is_demanding;
+        Ok(if changes.is_empty() && !demanding { json!([]) } else { json!(Link { changes, demanding }) }.to_string())
     }
 
     /// Adds one branch for each intervention, and returns the last.
     #[doc(hidden)]
     pub fn restore(&mut self, interventions: &str) -> Result<u32, String> {
-        let is_bare = interventions.trim_start().starts_with('[');
-        let changes = match is_bare {
-            true => serde_json::from_str(interventions),
-            false => serde_json::from_str(interventions).map(|Link { changes }| changes),
+        let link = if interventions.trim_start().starts_with('[') {
+            serde_json::from_str(interventions).map(Link::of_former)
+        } else {
+            serde_json::from_str(interventions)
         };
-        let changes: Vec<Change> = changes.map_err(|error| Problem::in_json(&error))?;
-
-        // Without an intervention, a link is only a scenario.
-        if is_bare && !changes.is_empty() && !self.trunk.is_of_former_link {
-            self.trunk.scenario = self.trunk.scenario.clone().of_former_link();
-            self.trunk.is_of_former_link = true;
+        let Link { changes, demanding } = link.map_err(|error| Problem::in_json(&error))?;
+        if demanding {
+            self.trunk.scenario.use_demanding_workload();
+            self.trunk.is_demanding = true;
         }
 
         let (mut branch, mut now) = (Self::TRUNK, Nanos::ZERO);

@@ -37,10 +37,7 @@ pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8
         print(&joined([&command, ""]))?;
     }
 
-    let load = |file: &ScenarioFile| match ready.scenario().has_former_behaviour() {
-        true => entry.load(ready.scenario().with_file(file.clone()).ok()?).ok(),
-        false => load(entry, &scenario, file),
-    };
+    let load = |file: &ScenarioFile| load(entry, &scenario, file);
     let nothing = || format!("{}: seed {seed} does not fail, so there is no cause to find", scenario.origin);
     let failure = first_failure(&load, &scenario.file, seed).ok_or_else(|| Failure::Bad(nothing()))?;
     let recording = ready.run(seed, true).recording.unwrap_or_default();

@@ -13,7 +13,7 @@ use crate::shared::open::{Opened, load};
 use crate::shared::output::{Failure, print, print_bytes, print_json, say, warn_once};
 use crate::shared::scripts::{Updated, with_current_script};
 use crate::shared::workers::workers;
-use crate::shared::{executables, read, travel};
+use crate::shared::{executables, link, read, travel};
 use judgement::{Recorded, judge};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
@@ -140,7 +140,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u
 
     let (mut worst, mut results) = (Answer::Fixed, Vec::new());
     for path in paths {
+        let link = path.to_str().filter(|name| link::is_link(name));
         let replayed = match catalog.stored(&path) {
+            _ if let Some(link) = link => replay_link(catalog, link, args, searcher)?,
             Some(moved) => replay(catalog, &path, &moved.text, args, searcher)?,
             None if travel::needs_own_process(&path) => {
                 let (answer, result) = in_own_process(&path, args, quiet)?;
@@ -154,7 +156,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u
             }
         };
         worst = worst.max(replayed.weight());
-        if args.json { results.push(replayed.json(&path)) } else { print(&joined(replayed.lines(&path)))? }
+        let name = if link.is_some() { Path::new(link::ORIGIN) } else { &path };
+        if args.json { results.push(replayed.json(name)) } else { print(&joined(replayed.lines(name)))? }
     }
     if args.json {
         print_json(&results.into())?;
@@ -215,6 +218,15 @@ fn text_of(path: &Path) -> Result<String, Failure> {
     read::text(path).map_err(|why| Failure::Bad(format!("{}: {why}", path.display())))
 }
 
+fn replay_link(catalog: &Catalog, link: &str, args: &ReplayArgs, searcher: Searcher) -> Result<Replayed, Failure> {
+    if args.update || args.accept.is_some() {
+        return Err(Failure::Bad("--update and --accept change a file from `--failures`, found a link".to_owned()));
+    }
+    let linked = link::read(catalog.entries, link)?;
+    let opened = open(catalog, Scenario::parse_with_recovery(&linked.scenario, link, &[])?)?;
+    scenarios::replay_scenario(&opened, args.search, linked.doubt, searcher)
+}
+
 fn replay(
     catalog: &Catalog,
     path: &Path,
@@ -256,7 +268,7 @@ fn replay_as(
         if let Some(open) = edited.and_then(|script| scenarios::after_edit(&opened, script)) {
             return Ok(open);
         }
-        return scenarios::replay_scenario(&opened, args.search, searcher);
+        return scenarios::replay_scenario(&opened, args.search, None, searcher);
     }
 
     let recorded: FailureFile = json_of(text).map_err(|error| {
@@ -344,10 +356,6 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>, searc
     }
 
     replayed.details.extend((file.engine != ENGINE).then(|| format!("; found by {}", file.engine)));
-    let had_other_tcp = opened.ready.kind().makes_connections && opened.scenario.predates_model_of_tcp();
-    if had_other_tcp && finished.summary.digest != file.digest {
-        replayed.details += "; its release had a TCP without fast retransmission and congestion window";
-    }
     replayed.details.extend(host::restored(&*opened.ready).map(|restored| format!("; {restored}")));
     match file.host.as_ref().zip(host::record(&finished.observations.inputs, &file.scenario)) {
         Some((recorded, now)) => {

@@ -13,6 +13,7 @@ use crate::shared::open::{Opened, no_seed_for_a_schedule, open};
 use crate::shared::output::{Failure, print, print_data, print_report, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::stored_run::warn_of_other_run;
 use crate::shared::write::{NewFile, write_files};
 use losses::count_losses;
 use reasons::add_reasons;
@@ -69,6 +70,9 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let Ok((seed, mut finished)) = found.map_err(interrupted) else { return Ok(EXIT_CODE) };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
     let is_whole = !interrupt::is_set();
+    if is_whole {
+        warn_of_other_run(&scenario, seed, || Some(finished.summary.digest.clone()));
+    }
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }

@@ -4,7 +4,7 @@ use crate::args::ShrinkArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::doing::doing;
 use crate::shared::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
-use crate::shared::output::{Failure, print, print_json, print_report, say};
+use crate::shared::output::{Failure, print, print_json, print_report};
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{Failing, as_json, show, write};
@@ -20,12 +20,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     let pool = workers(args.jobs)?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
-    let Opened { entry, scenario, ready, .. } = opened.drawn(seed);
-    if ready.scenario().has_former_behaviour() {
-        say(
-            "note: `shrink` runs this seed with the current protocol; `trace --format schedule` saves the recorded run",
-        );
-    }
+    let Opened { entry, scenario, .. } = opened.drawn(seed);
 
     let command = command("shrink", &scenario, seed);
     doing(command.clone());

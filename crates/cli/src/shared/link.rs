@@ -1,5 +1,6 @@
 //! Reads a link to a run on the site. `page/typed/link.js` writes it.
 
+use crate::shared::stored_run::Doubt;
 use serde::Deserialize;
 use splitbrain_registry::{Entry, find, scenario_text};
 use splitbrain_report::link::unpack;
@@ -7,7 +8,7 @@ use splitbrain_scenario::{LINK_MARK, Scenario, ScenarioError, Seed};
 use splitbrain_search::branches::branches;
 
 /// The name of a link in errors.
-const ORIGIN: &str = "link";
+pub(crate) const ORIGIN: &str = "link";
 
 /// What the page has shown.
 #[derive(Deserialize)]
@@ -19,6 +20,15 @@ struct Start {
     interventions: String,
     /// The name of the script, if the text is one.
     script: Option<String>,
+    /// That of the run. The links of the releases up to 9de6826a have none.
+    digest: Option<String>,
+}
+
+/// The run of a link.
+pub(crate) struct Linked {
+    /// The text of a scenario with that run.
+    pub scenario: String,
+    pub doubt: Option<Doubt>,
 }
 
 /// Returns whether an argument is an address instead of a file.
@@ -26,8 +36,8 @@ pub(crate) fn is_link(name: &str) -> bool {
     name.contains(LINK_MARK) || name.starts_with("http://") || name.starts_with("https://")
 }
 
-/// Returns the text of a scenario whose run is that of the link. Nothing is downloaded.
-pub(crate) fn scenario(entries: &[Entry], link: &str) -> Result<String, ScenarioError> {
+/// Reads a link. Nothing is downloaded.
+pub(crate) fn read(entries: &[Entry], link: &str) -> Result<Linked, ScenarioError> {
     let wrong = |why: String| ScenarioError::unread(ORIGIN, why);
     let json = unpack(link).map_err(wrong)?;
     let start: Start = serde_json::from_slice(&json).map_err(|error| wrong(format!("it is damaged: {error}")))?;
@@ -49,5 +59,9 @@ pub(crate) fn scenario(entries: &[Entry], link: &str) -> Result<String, Scenario
     };
     let mut branches = branches(entry, scenario, seed)?;
     let last = branches.restore(&start.interventions).map_err(wrong)?;
-    Ok(format!("{:#}\n", branches.to_json(last).map_err(wrong)?))
+    let doubt = match start.digest {
+        Some(stored) => (branches.run(last).map_err(wrong)?.digest != stored).then_some(Doubt::Differs),
+        None => Some(Doubt::OtherVersion),
+    };
+    Ok(Linked { scenario: format!("{:#}\n", branches.to_json(last).map_err(wrong)?), doubt })
 }

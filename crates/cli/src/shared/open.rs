@@ -3,6 +3,7 @@
 use crate::args::{Changes, ScenarioArgs};
 use crate::shared::catalog::Catalog;
 use crate::shared::output::{Failure, instead, say, warn_once};
+use crate::shared::stored_run::warn_of_other_run;
 use crate::shared::{host, read, scripts, set_aside, travel};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
@@ -115,8 +116,17 @@ pub(crate) fn candidates<'e>(
     Ok((opened, candidates))
 }
 
-/// Returns the seed that `run` would choose. Returns `None` after an interrupt.
+/// Returns the seed that `run` would choose, and warns if it has lost its stored run. Returns `None` after an
+/// interrupt.
 pub(crate) fn failing_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> {
+    let seed = chosen_seed(opened, given)?;
+    let digest = || opened.ready.kind().is_cheap_to_repeat.then(|| opened.ready.run(seed, false).summary.digest);
+    warn_of_other_run(&opened.scenario, seed, digest);
+    Some(seed)
+}
+
+/// Returns the same seed without a warning.
+pub(crate) fn chosen_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> {
     match given {
         Some(Seed(seed)) => Some(seed),
         None => {

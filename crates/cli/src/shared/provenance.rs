@@ -24,6 +24,10 @@ pub(crate) fn set_version(version: &'static str) {
     MAKER.lock().unwrap_or_else(PoisonError::into_inner).version = version;
 }
 
+pub(crate) fn version() -> &'static str {
+    MAKER.lock().unwrap_or_else(PoisonError::into_inner).version
+}
+
 pub(crate) fn set_command(words: &[String]) {
     let (words, _) = split_off(words, &[WITH_VALUE, Spread::OPTIONS].concat(), FLAGS);
     MAKER.lock().unwrap_or_else(PoisonError::into_inner).words = words;

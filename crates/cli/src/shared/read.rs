@@ -89,7 +89,11 @@ pub(crate) fn scenario_of_size(
         return Scenario::parse_with_recovery(&stored.text, &stored.origin, overrides);
     }
     if let Some(link) = name.to_str().filter(|name| link::is_link(name)) {
-        return Scenario::parse_with_recovery(&link::scenario(catalog.entries, link)?, link, overrides);
+        let linked = link::read(catalog.entries, link)?;
+        if let Some(doubt) = linked.doubt.filter(|_| overrides.is_empty()) {
+            doubt.warn(link::ORIGIN, "LINK");
+        }
+        return Scenario::parse_with_recovery(&linked.scenario, link, overrides);
     }
     if let Some(entry) = catalog.protocol(name) {
         let nodes = size(entry).or(entry.sizes.first().copied()).unwrap_or(3);

@@ -26,8 +26,6 @@ pub struct Monitor {
     pub has_used_snapshot: Cell<bool>,
     /// Sentences about the slow starts that no snapshot can replace.
     pub cold_starts: RefCell<Vec<String>>,
-    /// Whether the run is a stored one of an earlier release, whose machines it needs.
-    pub is_former: bool,
     pub progress: Option<Progress>,
     /// The first obstacle. Later ones are mostly its consequences.
     pub obstacle: RefCell<Option<Obstacle>>,

@@ -4,7 +4,7 @@
 ///
 /// A schedule names every message, timer and choice, so it fits only a protocol that behaves as when it was written.
 /// A change of behaviour therefore keeps the former one behind [`Context::revision`](crate::node::Context::revision).
-/// Runs from a seed use the current one, unless a failure file has recorded them.
+/// A run from a seed always has the current one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Revision {
@@ -22,13 +22,13 @@ pub enum Revision {
     Current,
 }
 
-/// A former behaviour that a protocol keeps for stored schedules and failure files.
+/// A former behaviour that a protocol keeps for stored schedules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FormerBehaviour {
     /// The last revision that had it.
     pub revision: Revision,
     /// How it differs from the current one, as a clause for a warning.
     pub difference: &'static str,
-    /// Whether it was a mistake, and can therefore be the cause of a recorded failure.
+    /// Whether it was a mistake, and can therefore be the cause of the violation in a schedule.
     pub is_mistake: bool,
 }

@@ -21,8 +21,6 @@ pub(crate) struct ActiveFaults {
     delay_steps: bool,
     /// Whether nodes take time without any fault.
     always_delay: bool,
-    /// Whether the latest of two slowdowns applies instead of the harsher one, as in earlier releases.
-    pub latest_wins: bool,
 }
 
 impl ActiveFaults {
@@ -86,9 +84,6 @@ impl ActiveFaults {
 
     /// Returns the slowdown of a node with the longest times among those that `kind` accepts, with its occurrence.
     fn slowest(&self, node: NodeId, kind: impl Fn(NodeFault) -> Option<Span>) -> Option<(usize, Span)> {
-        if self.latest_wins {
-            return self.find(node, kind);
-        }
         let slowdowns = self.of(node).filter_map(|active| Some((active.by, kind(active.node_fault)?)));
         slowdowns.max_by_key(|(_, takes)| takes.min + takes.max)
     }

@@ -161,9 +161,6 @@ impl Network {
         let concerning = self.changed.iter().filter(|changed| Some(changed.by) != except && changed.concerns(from, to));
         let base = self.model.link(from, to);
         let change_of = |changed: &Changed| &self.model.changes[changed.fault];
-        if self.latest_wins {
-            return concerning.fold(base.clone(), |link, changed| link.with(change_of(changed)));
-        }
 
         let mut all = ModelChange::default();
         for changed in concerning.clone() {

@@ -68,8 +68,6 @@ pub(crate) struct Network {
     pub(super) known_links: KnownLinks,
     /// Whether the fate of a message depends only on its link and its number.
     pub(super) are_messages_alike: bool,
-    /// Whether the latest change of a property applies instead of the harshest, as in earlier releases.
-    pub latest_wins: bool,
     /// The draws about messages between nodes.
     pub draws: Draws,
     /// Whether any link has limited bandwidth, so that the sizes of messages matter.
@@ -92,7 +90,6 @@ impl Network {
         let sizes_count = narrow || model.changes.iter().any(|change| change.bandwidth.is_some());
         let (cuts, changed, effective, traffic) = (Vec::new(), Vec::new(), Vec::new(), Traffic::default());
         let known_cuts = Default::default();
-        let (latest_wins, quiet) = (false, false);
         let mut network = Network {
             model,
             links,
@@ -102,12 +99,11 @@ impl Network {
             selects_kinds: false,
             known_links: KnownLinks::default(),
             are_messages_alike: false,
-            latest_wins,
             draws,
             sizes_count,
             carries_packets,
             are_links_plain: false,
-            quiet,
+            quiet: false,
             effective,
             traffic,
         };

@@ -6,22 +6,18 @@
 
 use crate::cluster::nodes::Envelope;
 use crate::run::{Event, Key, TimedRun, World};
-use splitbrain_core::node::{Nanos, NodeId, Purpose, Revision, Span, Stream};
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Span, Stream};
 use std::collections::VecDeque;
 
 /// The inboxes of all nodes.
 pub(crate) struct Inboxes {
     nodes: Vec<Inbox>,
-    /// The nodes that have waiting events or are still busy, and some that no longer are.
+    /// The nodes that have waiting events, and some that no longer have any.
     occupied: Vec<NodeId>,
-    /// Whether a slow step takes effect first and its time afterwards, as in the stored runs of earlier releases.
-    rests_after_steps: bool,
 }
 
 struct Inbox {
     waiting: VecDeque<(Key, Event)>,
-    /// The time until which a slow node rests after a step.
-    busy_until: Nanos,
     /// Whether an event is queued that makes the node handle its inbox.
     poll_scheduled: bool,
     /// Whether the node is in [`Inboxes::occupied`].
@@ -30,22 +26,20 @@ struct Inbox {
 }
 
 impl Inbox {
-    fn is_occupied(&self, now: Nanos) -> bool {
-        !self.waiting.is_empty() || self.busy_until > now
+    fn is_occupied(&self) -> bool {
+        !self.waiting.is_empty()
     }
 }
 
 impl Inboxes {
-    pub fn new(nodes: u32, seed: u64, revision: Revision) -> Self {
+    pub fn new(nodes: u32, seed: u64) -> Self {
         let inbox = |node| Inbox {
             waiting: VecDeque::new(),
-            busy_until: Nanos::ZERO,
             poll_scheduled: false,
             is_listed: false,
             step_times: Stream::new(seed, Purpose::Pace, u64::from(node)),
         };
-        let rests_after_steps = revision <= Revision::Fourth;
-        Inboxes { nodes: (0..nodes).map(inbox).collect(), occupied: Vec::new(), rests_after_steps }
+        Inboxes { nodes: (0..nodes).map(inbox).collect(), occupied: Vec::new() }
     }
 
     /// Changes the times that slow nodes take from now on.
@@ -59,15 +53,15 @@ impl Inboxes {
     }
 
     /// Updates the list of occupied inboxes after a change to that of `node`.
-    fn review(&mut self, node: NodeId, now: Nanos) {
+    fn review(&mut self, node: NodeId) {
         let inbox = &mut self.nodes[node.index()];
-        if inbox.is_occupied(now) && !inbox.is_listed {
+        if inbox.is_occupied() && !inbox.is_listed {
             inbox.is_listed = true;
             self.occupied.push(node);
         }
 
         // The list must only become empty at the right time, so it is enough to shorten it from its end.
-        while let Some(last) = self.occupied.pop_if(|last| !self.nodes[last.index()].is_occupied(now)) {
+        while let Some(last) = self.occupied.pop_if(|last| !self.nodes[last.index()].is_occupied()) {
             self.nodes[last.index()].is_listed = false;
         }
     }
@@ -89,11 +83,11 @@ impl TimedRun<'_> {
 
         let paused = world.transport.active_faults.paused(node);
         let slow = world.transport.active_faults.slow(node).map(|(by, _)| by);
-        let takes_time = slow.is_some() && !world.inboxes.rests_after_steps || world.processing(&event).is_some();
+        let takes_time = slow.is_some() || world.processing(&event).is_some();
         let inbox = &mut world.inboxes.nodes[node.index()];
-        if paused.is_none() && !takes_time && !inbox.is_occupied(now) {
+        if paused.is_none() && !takes_time && !inbox.is_occupied() {
             self.dispatch_slow(key, event);
-            return self.world.rest(node);
+            return self.world.inboxes.review(node);
         }
 
         inbox.waiting.push_back((key, event));
@@ -101,7 +95,7 @@ impl TimedRun<'_> {
             world.transport.effective.push(by);
         }
         world.schedule_poll(node);
-        world.inboxes.review(node, now);
+        world.inboxes.review(node);
     }
 
     /// Handles the event that has waited longest.
@@ -115,10 +109,9 @@ impl TimedRun<'_> {
             if let Some((key, event)) = self.world.inboxes.nodes[node.index()].waiting.pop_front() {
                 self.dispatch_slow(key, event);
             }
-            self.world.rest(node);
             self.world.schedule_poll(node);
         }
-        self.world.inboxes.review(node, self.world.cluster.now);
+        self.world.inboxes.review(node);
     }
 }
 
@@ -171,15 +164,6 @@ impl World<'_> {
         self.setup.delivery.processing.filter(|_| is_message)
     }
 
-    /// Lets a slow node of an earlier release rest after a step.
-    fn rest(&mut self, node: NodeId) {
-        let now = self.cluster.now;
-        if self.inboxes.rests_after_steps && self.transport.active_faults.slow(node).is_some() {
-            self.inboxes.nodes[node.index()].busy_until = now + self.step_time(node);
-        }
-        self.inboxes.review(node, now);
-    }
-
     /// Queues an event that makes a running node handle the first event of its inbox.
     fn schedule_poll(&mut self, node: NodeId) {
         let is_up = self.cluster.is_up(node);
@@ -191,9 +175,8 @@ impl World<'_> {
         inbox.poll_scheduled = true;
 
         // A node that is down loses its events at once.
-        let free_at = self.cluster.now.max(inbox.busy_until);
-        let takes = if is_up && !self.inboxes.rests_after_steps { self.step_time(node) } else { Nanos::ZERO };
-        self.transport.queue.push(free_at + takes, Event::PollInbox { node });
+        let takes = if is_up { self.step_time(node) } else { Nanos::ZERO };
+        self.transport.queue.push(self.cluster.now + takes, Event::PollInbox { node });
 
         // The event may have arrived before the node became slow, for example in a pause.
         if let Some((by, _)) = self.transport.active_faults.slow(node).filter(|_| takes > Nanos::ZERO) {
@@ -203,10 +186,7 @@ impl World<'_> {
 
     /// Continues with the inbox of a node that has resumed or crashed. Events for a crashed node are lost.
     pub fn on_resumed(&mut self, node: NodeId) {
-        if !self.cluster.is_up(node) {
-            self.inboxes.nodes[node.index()].busy_until = self.cluster.now;
-        }
         self.schedule_poll(node);
-        self.inboxes.review(node, self.cluster.now);
+        self.inboxes.review(node);
     }
 }

@@ -19,7 +19,7 @@ use crate::run::faults::Agenda;
 use crate::run::inbox::Inboxes;
 use crate::run::{Setup, TimedTransport};
 use splitbrain_core::node::failpoints::Failpoints;
-use splitbrain_core::node::{Harness, Nanos, NodeId, Revision, SortedMap, external};
+use splitbrain_core::node::{Harness, Nanos, NodeId, SortedMap, external};
 use splitbrain_core::spec::outline::Outline;
 use std::cell::RefMut;
 use std::rc::Rc;
@@ -41,9 +41,9 @@ pub(crate) struct World<'s> {
 
 impl<'s> World<'s> {
     pub fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
-        let Blueprint { family, operations, build, harness, script, revision, .. } = blueprint;
+        let Blueprint { family, operations, build, harness, script, .. } = blueprint;
         let members = setup.nodes - harness.helpers;
-        let agenda = Agenda::new(setup, members, family.has_leaders, revision);
+        let agenda = Agenda::new(setup, members, family.has_leaders);
 
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(|fault| fault.kind.is_on_disks());
@@ -57,22 +57,18 @@ impl<'s> World<'s> {
         operations.start_workload(setup.workload.keys, nodes.configuration().as_ref());
 
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
-        let newcomers = newcomers(setup, revision, &blueprint.first_members);
+        let newcomers = newcomers(setup, &blueprint.first_members);
         let mut clients = clients_of(setup, family, operations, &harness, newcomers);
         script.into_iter().for_each(|script| clients.follow(script));
         clients.guest_ops = blueprint.guest_ops;
 
         let mut transport = TimedTransport::new(setup, family, clients.ids().count() as u32, clients.guest_ops.len());
-        transport.network.latest_wins = revision <= Revision::Fourth;
-        transport.active_faults.latest_wins = revision <= Revision::Fourth;
         transport.client_cuts.pool = clients.pool();
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
 
-        let mut cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
-        cluster.revision = revision;
-
-        let inboxes = Inboxes::new(setup.nodes, setup.seed, revision);
+        let cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
+        let inboxes = Inboxes::new(setup.nodes, setup.seed);
         World {
             setup,
             harness,
@@ -106,17 +102,6 @@ impl<'s> World<'s> {
         self.inboxes.rekey(salt);
         self.agenda.rekey(salt);
         self.cluster.slots.iter_mut().for_each(|slot| slot.choices.rekey(salt));
-    }
-
-    /// Returns whether faults have their current meaning. In the stored runs of earlier releases, targets are drawn
-    /// from all nodes, `restart` leaves a running node alone, and `heal` ends only partitions.
-    pub fn runs_as_written(&self) -> bool {
-        self.cluster.revision > Revision::Fifth
-    }
-
-    /// Returns whether each fault lasts as written. In the stored runs of earlier releases, one can cut another short.
-    pub fn faults_compose(&self) -> bool {
-        self.cluster.revision > Revision::Fourth
     }
 
     #[inline]
@@ -169,9 +154,9 @@ impl<'s> World<'s> {
 }
 
 /// Returns the nodes that clients do not know before they join.
-fn newcomers<'m>(setup: &Setup, revision: Revision, first: &'m FirstMembers) -> &'m [NodeId] {
+fn newcomers<'m>(setup: &Setup, first: &'m FirstMembers) -> &'m [NodeId] {
     let has_joins = setup.faults.iter().any(|fault| matches!(fault.kind, Kind::Join(_)));
-    if has_joins && revision > Revision::Fifth { &first.outside } else { &[] }
+    if has_joins { &first.outside } else { &[] }
 }
 
 /// Creates the clients, or the connections of an open load.

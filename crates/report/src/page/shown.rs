@@ -82,6 +82,7 @@ pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
         "aliases": aliases,
         "changes": changes,
         "verdict": finished.verdict.kind.to_string(),
+        "digest": finished.summary.digest,
         "reasons": finished.verdict.reasons,
         "evidence": evidence,
     })

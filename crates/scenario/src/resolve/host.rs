@@ -3,9 +3,7 @@
 //! A replay tests today's programs. So the variables that say where software is are restored only if they lead to the
 //! same files as the user's own.
 
-use crate::ScenarioFile;
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::Revision;
 use splitbrain_core::node::host::{FIXED_CPU, HostRecord, LOCATIONS, shapes_runs};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -83,11 +81,4 @@ fn namesakes<'a>(file: &'a Path, places: &'a [PathBuf]) -> impl Iterator<Item = 
     let names: Vec<_> = file.iter().skip(1).collect();
     let ends = (1..=DEPTH_MAX.min(names.len())).map(move |count| PathBuf::from_iter(&names[names.len() - count..]));
     ends.flat_map(move |end| places.iter().map(move |place| place.join(&end))).filter(|other| other.is_file())
-}
-
-/// Programs saw the host's processor in earlier releases, and their runs depend on it.
-pub(super) fn keep_real_cpu(file: &mut ScenarioFile) {
-    if file.written_by().is_some_and(|release| release <= Revision::Fourth) {
-        file.config.entry("host").or_insert(json!({ "cpu": "real" }));
-    }
 }

@@ -78,7 +78,7 @@ pub(crate) fn choose(scenario: &mut Scenario, plain: Option<PlainWorkload>) {
     let (usual, workload) = (WorkloadConfig::default(), &file.workload);
     let states = |key: &str, differs: bool| differs || written.is_none_or(|keys| keys.contains(&key.to_owned()));
     let has_own_keys = plain.keys.is_some() && states("keys", workload.keys != usual.keys);
-    if states("mix", false) || has_own_keys || file.is_generated() || file.is_test() {
+    if states("mix", false) || has_own_keys || file.is_test() {
         // Random joins and leaves would undo those of the faults.
         if file.faults.iter().any(changes_members) {
             file.workload.mix = mix;

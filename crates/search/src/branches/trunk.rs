@@ -25,6 +25,22 @@ pub(crate) struct Change {
 #[serde(deny_unknown_fields)]
 pub(super) struct Link {
     pub changes: Vec<Change>,
+    /// Whether the scenario has the demanding workload by default, as in 39550568.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub demanding: bool,
+}
+
+impl Link {
+    /// Converts the interventions of a link from 39550568. Without any, a link is only a scenario.
+    pub fn of_former(mut changes: Vec<Change>) -> Link {
+        for fault in changes.iter_mut().flat_map(|change| &mut change.faults) {
+            // It left a running node alone. Today that is `recover`.
+            if let Kind::Restart(restart) = &mut fault.kind {
+                restart.only_down = true;
+            }
+        }
+        Link { demanding: !changes.is_empty(), changes }
+    }
 }
 
 /// The run from which all branches grow.
@@ -34,8 +50,8 @@ pub(crate) struct Trunk {
     pub scenario: Scenario,
     /// The expectations that also make sense with other faults.
     pub of_branches: Expect,
-    /// Whether it runs as in 39550568.
-    pub is_of_former_link: bool,
+    /// See [`Link::demanding`].
+    pub is_demanding: bool,
 }
 
 impl Trunk {
@@ -48,7 +64,7 @@ impl Trunk {
         if let Some(check) = scenario.file.expect.violates.clone().filter(is_new_check) {
             of_branches.holds.push(check);
         }
-        Trunk { entry: entry.clone(), seed, scenario, of_branches, is_of_former_link: false }
+        Trunk { entry: entry.clone(), seed, scenario, of_branches, is_demanding: false }
     }
 
     pub fn load(&self, changes: &[Change]) -> Result<Box<dyn Runnable>, String> {

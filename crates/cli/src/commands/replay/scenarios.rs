@@ -3,20 +3,26 @@
 use super::judgement::judge;
 use super::{Answer, Replayed};
 use crate::shared::control::Searcher;
-use crate::shared::open::{Opened, failing_seed, load, playable};
+use crate::shared::open::{Opened, chosen_seed, load, playable};
 use crate::shared::output::Failure;
+use crate::shared::stored_run::Doubt;
 use rayon::prelude::*;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Finished, ScenarioFile, VerdictKind};
-use splitbrain_search::replay::Stored;
+use splitbrain_search::replay::{Hypothesis, Stored};
 use splitbrain_search::shrink::Reason;
 
 /// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
-pub(super) fn replay_scenario(opened: &Opened, seeds: Option<u64>, searcher: Searcher) -> Result<Replayed, Failure> {
+pub(super) fn replay_scenario(
+    opened: &Opened,
+    seeds: Option<u64>,
+    of_link: Option<Doubt>,
+    searcher: Searcher,
+) -> Result<Replayed, Failure> {
     let (ready, file) = (&*opened.ready, &opened.scenario.file);
-    let seed = failing_seed(opened, None).unwrap_or_default();
+    let seed = chosen_seed(opened, None).unwrap_or_default();
     let finished = ready.run(seed, false);
     playable(&opened.scenario, &finished)?;
 
@@ -27,7 +33,15 @@ pub(super) fn replay_scenario(opened: &Opened, seeds: Option<u64>, searcher: Sea
     }
 
     // It names no failure, so any counts.
-    let first = outcome(&finished, file);
+    let mut first = outcome(&finished, file);
+
+    // The stored run may have had a failure that this one lacks.
+    let doubt = of_link.or_else(|| Doubt::about(&opened.scenario, seed, || None));
+    let doubt = doubt.filter(|_| first.answer != Answer::StillFails);
+    let usual = Hypothesis::Assumed(ready.kind().replay.assumed_one_in).seeds_needed();
+    let seeds = seeds.or(doubt.as_ref().and(usual));
+    first.details.extend(doubt.map(|doubt| format!("; {}", doubt.words())));
+
     let others = seeds.filter(|_| file.schedule.is_none() && first.answer != Answer::StillFails).unwrap_or(0);
     let news = |step: u64| {
         let seed = seed.wrapping_add(step + 1);

@@ -31,8 +31,6 @@ pub struct Draws {
     cool_at: Vec<Nanos>,
     /// Whether each fault is left out for this seed.
     absent: Vec<bool>,
-    /// Whether the keys of the streams order the faults of one instant, as in earlier releases.
-    pub(crate) orders_by_key: bool,
 }
 
 /// The parts of an occurrence's stream: one per drawn property.
@@ -84,7 +82,7 @@ impl Draws {
         };
         let absent = faults.iter().zip(&streams).map(absent).collect();
         let (drawn, cool_at) = (vec![0; faults.len()], vec![Nanos::ZERO; faults.len()]);
-        Draws { nodes, has_leaders, run_for, streams, drawn, cool_at, absent, orders_by_key: false }
+        Draws { nodes, has_leaders, run_for, streams, drawn, cool_at, absent }
     }
 
     /// Draws all occurrences that are known before the run, in chronological order. Occurrences at the same time are
@@ -113,12 +111,7 @@ impl Draws {
             }
         }
         planned.retain(|planned| planned.at < self.run_for);
-        if self.orders_by_key {
-            let is_last = |planned: &Planned| faults[planned.fault].kind.is_repair();
-            planned.compact_sort_by_key(|planned| (planned.at, is_last(planned), self.key(planned.fault)));
-        } else {
-            planned.compact_sort_by_key(|planned| planned.at);
-        }
+        planned.compact_sort_by_key(|planned| planned.at);
         planned
     }
 
@@ -130,7 +123,7 @@ impl Draws {
     /// Puts reactions of faults into the order of the faults. The sort is stable, so a fault that reacts twice does so
     /// in the order of its facts.
     pub fn sort_reactions(&self, reactions: &mut [(usize, NodeId)]) {
-        reactions.compact_sort_by_key(|(fault, _)| if self.orders_by_key { self.key(*fault) } else { *fault as u64 });
+        reactions.compact_sort_by_key(|(fault, _)| *fault);
     }
 
     /// Returns all nodes in the order in which they replace drawn targets that an occurrence cannot change.

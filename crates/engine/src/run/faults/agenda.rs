@@ -7,7 +7,7 @@ use crate::faults::plan::{Action, Draws, Planned};
 use crate::observe::summary::FaultCount;
 use crate::run::{Event, FaultEvent, Setup, TimedTransport};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Nanos, NodeId, Revision};
+use splitbrain_core::node::{Nanos, NodeId};
 use std::collections::BTreeSet;
 use std::ops::{Index, Range};
 
@@ -43,9 +43,8 @@ impl Index<usize> for Agenda<'_> {
 }
 
 impl<'s> Agenda<'s> {
-    pub fn new(setup: &'s Setup, members: u32, has_leaders: bool, revision: Revision) -> Self {
+    pub fn new(setup: &'s Setup, members: u32, has_leaders: bool) -> Self {
         let mut draws = Draws::new(&setup.faults, members, has_leaders, setup.run_for, setup.seed);
-        draws.orders_by_key = revision <= Revision::Fifth;
         let plan = draws.ahead(&setup.faults);
         Agenda {
             declared: &setup.faults,

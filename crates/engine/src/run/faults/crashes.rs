@@ -4,7 +4,7 @@ use crate::faults::declared::Kind;
 use crate::faults::plan::{NodeFault, Remains, Window};
 use crate::run::faults::Injector;
 use crate::run::{FaultEvent, PendingCrash, TimedTransport, World};
-use splitbrain_core::node::{Nanos, NodeId, Revision, external};
+use splitbrain_core::node::{Nanos, NodeId, external};
 
 /// What keeps a node down.
 #[derive(Clone, Copy, Default)]
@@ -45,9 +45,6 @@ impl Injector {
 
         // A node waits for only one point inside a step. Whichever crash comes first takes the others along.
         if let Some(waiting) = world.transport.pending_crashes[node.index()] {
-            if !world.faults_compose() {
-                return;
-            }
             if crash.inside.is_some() {
                 return self.queued_crashes.push((node, crash));
             }
@@ -55,9 +52,9 @@ impl Injector {
             self.queued_crashes.push((node, waiting));
         }
 
-        // A stalled disk has received no part of the latest changes to a page cache. Earlier releases always lost them.
+        // A stalled disk has received no part of the latest changes to a page cache.
         let is_stalled = world.transport.active_faults.no_sync_completes(node).is_some();
-        if matches!(crash.remains, Remains::Nothing) && (is_stalled || world.cluster.revision <= Revision::Fourth) {
+        if matches!(crash.remains, Remains::Nothing) && is_stalled {
             crash.remains = Remains::Exactly(0);
         }
 
@@ -73,9 +70,7 @@ impl Injector {
         let had_halted = world.cluster.slots[node.index()].halted;
         let is_changed = self.disks.refit(world, node, crash.by);
 
-        // Earlier releases ignore the crash of a node that is down, unless it refits one that has halted.
-        let holds = world.faults_compose() || had_halted && is_changed;
-        let is_longer = holds && world.transport.keep_down(world.cluster.now, node, world.cluster.boot(node), crash);
+        let is_longer = world.transport.keep_down(world.cluster.now, node, world.cluster.boot(node), crash);
         if is_changed || is_longer && !had_halted {
             world.transport.effective.push(crash.by);
         }
@@ -97,10 +92,6 @@ impl Injector {
             self.crash_while_down(world, node, crash);
         }
 
-        // In earlier releases, a crash ends the pauses of its node.
-        if !world.faults_compose() {
-            world.transport.active_faults.wake(node);
-        }
         world.on_resumed(node);
         self.blockade.review(world);
     }
@@ -142,7 +133,7 @@ impl Injector {
 
         // The machine has forgotten that its processes must stay dead.
         let killed = world.transport.active_faults.find(node, |fault| (fault == NodeFault::Killed).then_some(()));
-        if let Some((by, ())) = killed.filter(|_| world.faults_compose())
+        if let Some((by, ())) = killed
             && world.notify(node, external::Event::Kill)
         {
             world.transport.effective.push(by);

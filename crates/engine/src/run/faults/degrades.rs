@@ -59,7 +59,7 @@ impl Degrades {
             let theirs = &degrade_of(world, earlier.by).messages;
             let covers_kinds = theirs.is_empty() || !kinds.is_empty() && kinds.iter().all(|kind| theirs.contains(kind));
             let is_open = world.agenda[earlier.by].length == Window::UntilSettling;
-            world.runs_as_written() && is_open && covers_kinds && covers(&earlier.links, links)
+            is_open && covers_kinds && covers(&earlier.links, links)
         })
     }
 

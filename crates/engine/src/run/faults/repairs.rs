@@ -29,7 +29,7 @@ impl Injector {
 
     /// Starts the nodes that are down. If there are none, all nodes stop and start again.
     pub fn restart_or_reboot(&mut self, world: &mut World, by: usize, nodes: &[NodeId], only_down: bool) {
-        if only_down || !world.runs_as_written() || !nodes.iter().all(|node| world.is_running(*node)) {
+        if only_down || !nodes.iter().all(|node| world.is_running(*node)) {
             return self.restart_early(world, by, nodes);
         }
 
@@ -89,15 +89,13 @@ impl Injector {
             if !one_way {
                 healed.extend(link_faults::heal_one_way(world, &peers, nodes, &spared));
             }
-            if peer.is_none() && world.faults_compose() {
+            if peer.is_none() {
                 healed.extend(world.transport.client_cuts.heal_nodes(nodes, one_way));
             }
 
-            if world.runs_as_written() {
-                healed.extend(self.restore_one_way(world, nodes, &peers, &spared));
-                if !one_way {
-                    healed.extend(self.restore_one_way(world, &peers, nodes, &spared));
-                }
+            healed.extend(self.restore_one_way(world, nodes, &peers, &spared));
+            if !one_way {
+                healed.extend(self.restore_one_way(world, &peers, nodes, &spared));
             }
             healed.iter().for_each(|by| self.end_if_healed(world, *by));
             !healed.is_empty()
@@ -160,7 +158,7 @@ impl Injector {
 
     /// Lets the threads of a node continue that failpoints have stopped.
     fn end_halts(&mut self, world: &mut World, node: NodeId) -> bool {
-        let occurrences: Vec<usize> = self.machines.halts_of(node).filter(|_| world.faults_compose()).collect();
+        let occurrences: Vec<usize> = self.machines.halts_of(node).collect();
         occurrences.iter().for_each(|by| self.end_early(world, *by));
         !occurrences.is_empty()
     }
@@ -169,10 +167,8 @@ impl Injector {
     fn link_faults(&self, world: &World) -> BTreeSet<usize> {
         let mut occurrences = world.transport.client_cuts.occurrences();
         occurrences.extend(world.transport.network.cuts().iter().map(|cut| cut.by));
-        if world.runs_as_written() {
-            occurrences.extend(world.transport.holds.links().iter().map(|held| held.by));
-            occurrences.extend(self.degrades.active().iter().map(|degraded| degraded.by));
-        }
+        occurrences.extend(world.transport.holds.links().iter().map(|held| held.by));
+        occurrences.extend(self.degrades.active().iter().map(|degraded| degraded.by));
         occurrences
     }
 

@@ -9,7 +9,7 @@ use crate::faults::plan::{Action, Links, Whom};
 use crate::run::World;
 use crate::run::faults::Injector;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{NodeId, Revision, SortedMap};
+use splitbrain_core::node::{NodeId, SortedMap};
 use std::mem::discriminant;
 
 #[derive(Default)]
@@ -93,7 +93,7 @@ impl Injector {
     /// Returns the targets of an occurrence, and replaces the roles in its groups or links. Returns `None` if it must
     /// wait for a leader.
     pub fn resolve(&mut self, world: &mut World, planned: usize) -> Option<Vec<NodeId>> {
-        if world.runs_as_written() && self.targets.resolved.is_empty() {
+        if self.targets.resolved.is_empty() {
             self.resolve_instant(world, planned);
         }
         let resolved = self.targets.resolved.remove(&planned);
@@ -157,7 +157,7 @@ impl Injector {
     }
 
     fn nodes_of(&mut self, world: &mut World, by: usize, target: Option<Target>, whom: &Whom) -> Option<Vec<NodeId>> {
-        let Some(target) = target.filter(|_| world.runs_as_written()) else { return self.drawn_nodes(world, by, whom) };
+        let Some(target) = target else { return self.drawn_nodes(world, by, whom) };
         let is_repair = world.agenda.declared(by).kind.is_repair();
         if is_repair && let Some(nodes) = self.broken_nodes(world, by, target) {
             return Some(nodes);
@@ -235,18 +235,12 @@ impl Injector {
         let can_lead =
             |node: &NodeId| world.harness.leaders.as_ref().is_none_or(|leaders| leaders.members.contains(node));
         let mut others: Vec<NodeId> = order.iter().copied().filter(|node| *node != leader && can_lead(node)).collect();
-        // The stored runs of earlier releases hit any node but the leader.
-        if world.cluster.revision <= Revision::Fourth {
-            return others.first().copied();
-        }
-
         if let Some(peers) = world.harness.peers.iter().find(|peers| peers.contains(&leader)) {
             others.retain(|node| peers.contains(node));
         }
-        if world.runs_as_written() {
-            let outside = self.membership.outside();
-            others.compact_sort_by_key(|node| (outside.contains(node), !self.targets.can_change(world, by, *node)));
-        }
+
+        let outside = self.membership.outside();
+        others.compact_sort_by_key(|node| (outside.contains(node), !self.targets.can_change(world, by, *node)));
         let voter = world.ask_oracle(|oracle| others.iter().find(|node| oracle.is_voter(**node)));
         voter.or(others.first()).copied()
     }

@@ -1,6 +1,7 @@
 
 // A link is a run. Its fragment has `run=`, and then a `Start` as JSON, compressed with zlib, in base64 for URLs.
-// `script` is the name of the file if the text is a script. `cli/src/shared/link.rs` reads links too.
+// `script` is the name of the file if the text is a script, and `digest` is that of the run.
+// `cli/src/shared/link.rs` reads links too.
 
 /** In bytes. Browsers and mail programs cut longer links. */
 const LINK_MAX = { packed: 60_000, unpacked: 1 << 20 };
@@ -11,9 +12,9 @@ function isScript(origin) {
 }
 
 /** @param {Start} start */
-async function packLink({ text, origin, seed, interventions }) {
+async function packLink({ text, origin, seed, interventions, digest }) {
   const script = isScript(origin) ? origin : undefined;
-  const json = new Blob([JSON.stringify({ version: 1, text, seed, interventions, script })]);
+  const json = new Blob([JSON.stringify({ version: 1, text, seed, interventions, script, digest })]);
   const packed = await new Response(json.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
   const base64 = btoa(Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join(""));
 
@@ -32,10 +33,12 @@ async function unpackLink(packed) {
 
   const damaged = new Error("this link is damaged: it may have been cut short");
   const json = await inflate(packed).catch((error) => Promise.reject(error instanceof RangeError ? error : damaged));
-  const { version, text, seed, interventions, script } = await new Response(json).json().catch(() => null) ?? {};
+  const { version, text, seed, interventions, script, digest } =
+    await new Response(json).json().catch(() => null) ?? {};
   if (typeof version === "number" && version > 1) throw new Error(`found a link of version ${version}, expected 1`);
   if (![text, seed, interventions].every((part) => typeof part === "string")) throw damaged;
-  return { text, seed, interventions, origin: typeof script === "string" && isScript(script) ? script : "link" };
+  const origin = typeof script === "string" && isScript(script) ? script : "link";
+  return { text, seed, interventions, origin, digest: typeof digest === "string" ? digest : undefined };
 }
 
 /**

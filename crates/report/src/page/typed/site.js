@@ -136,6 +136,12 @@ class Site {
     const limit = setTimeout(() => this.simulator.stop(why), LINK_TIME_MAX);
     await this.explore(start).finally(() => clearTimeout(limit));
     if (asked.has("step")) window.app.select(window.app.run.stepNumbered(Number(asked.get("step"))));
+
+    if (start.digest !== window.app.run.about.digest) {
+      const differs = start.digest ? "differs" : "may differ";
+      this.playground?.say(`Another version has made this link, and its run ${differs}. To search again, choose ` +
+        "Find a failure from here.");
+    }
   }
 
   /** @param {string} name */
@@ -219,7 +225,7 @@ class Site {
     byId("play-section").before(byId("door"), byId("lesson"));
     playground.onPresent = () => {
       const { run, interventions } = playground.shown;
-      this.start = { ...this.start, seed: run.about.seed ?? "", interventions };
+      this.start = { ...this.start, seed: run.about.seed ?? "", interventions, digest: run.about.digest };
       this.noteAddress();
     };
     playground.admits = (words) => {

@@ -23,7 +23,9 @@ type Edit =
   | { edit: "votes"; node: string; votes: Votes | null }
   | { edit: "answer"; from: string; to: string; name: string; is_yes: boolean };
 
-interface About { scenario: string; seed: string | null; verdict: string; aliases?: Record<string, string> }
+interface About {
+  scenario: string; seed: string | null; verdict: string; digest: string; aliases?: Record<string, string>;
+}
 interface Sentence { at: { time: number; step: number; words: string } | null; text: string }
 interface Told { line: number; event: string; changes: string[]; mistakes: string[]; correction: string | null }
 interface Explained { why: number[]; told?: Told[]; moments: string[][]; conflicting: string[] }
@@ -51,7 +53,7 @@ interface Grown { branch: number; now: number; same_until: number; left_out: num
 interface Hunted { next: number; passed: number; undecided: number; found: Grown | null }
 
 /** What the site opens. An empty seed is that of the scenario, and only the simulator reads the interventions. */
-interface Start { text: string; origin: string; seed: string; interventions: string }
+interface Start { text: string; origin: string; seed: string; interventions: string; digest?: string }
 type Language = "en" | "zh";
 type Translated = Record<Language, string>;
 /**

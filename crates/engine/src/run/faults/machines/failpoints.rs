@@ -102,10 +102,6 @@ impl Injector {
 
         let Action::Arm(failpoint) = &world.agenda[by].action else { unreachable!("only a failpoint strikes") };
         world.failpoints().disk_states.insert(node, failpoint.choice.expect("the plan has drawn it"));
-
-        if !world.faults_compose() {
-            self.disarm_crashes(world, node);
-        }
         self.crash_target(world, node, crash);
     }
 
