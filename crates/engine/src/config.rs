@@ -201,8 +201,8 @@ pub struct WorkloadConfig {
     /// The maximum number of operations that all clients together start before the faults end. The default of
     /// 1,000,000 only limits the memory, so clients work until the faults end.
     pub operations: u64,
-    /// Whether each client performs only one operation: c1 at n1, c2 at n2, and so on. A fault that finds the clients
-    /// idle makes them work until it has had an effect. An open load or a script replaces this.
+    /// Whether each client stops after its first success. c1 begins at n1, c2 at n2, and so on. A fault that finds the
+    /// clients idle makes them work until it has had an effect. An open load or a script replaces this.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
     /// The number of keys in use at a time.

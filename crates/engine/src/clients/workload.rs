@@ -312,6 +312,10 @@ impl Clients {
         if is_blocked {
             self.blocked.longest = self.blocked.longest.max(now - open.begun);
         }
+        // A client that stopped after a failure would never learn that the cluster works again.
+        if self.config.once && !done && id.index() < clients as usize {
+            self.config.operations += 1;
+        }
         let counts = done || client.waiting.is_some();
         let waiting = if done { client.waiting.take() } else { None };
         let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, first: open.first, done };
