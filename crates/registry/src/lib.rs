@@ -1,6 +1,7 @@
 //! Protocols by name. After this point, the rest of the program handles them without knowing their types.
 
 mod designs;
+mod released;
 mod source;
 
 pub use designs::{ReadScript, defined_entry, interpreter, scenario_text};
@@ -176,6 +177,11 @@ pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message
 }
 
 impl Entry {
+    /// Returns the protocol without its types.
+    pub fn protocol(&self) -> &ProtocolType {
+        &self.protocol
+    }
+
     /// Prepares a scenario of this protocol.
     ///
     /// # Errors

@@ -8,7 +8,7 @@ use splitbrain_scenario::{Problem, ScenarioError, apply_value};
 /// Builds a scenario step by step. It has the same keys as a scenario file.
 ///
 /// ```
-/// # mod splitbrain { pub use {splitbrain_base::scenario, splitbrain_consensus as protocols}; }
+/// # mod splitbrain { pub use {splitbrain_base::scenario, splitbrain_consensus::v1 as protocols}; }
 /// use serde_json::json;
 /// use splitbrain::protocols::raft::Raft;
 /// use splitbrain::scenario::{Scenario, Simulation, VerdictKind};

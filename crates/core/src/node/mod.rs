@@ -48,6 +48,7 @@ pub mod places;
 mod planted;
 mod protocol;
 mod random;
+mod released;
 mod replayed;
 mod revision;
 mod rng;
@@ -84,6 +85,8 @@ pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
+#[doc(hidden)]
+pub use released::{Conversions, InnerProtocol};
 pub use replayed::{Replayed, Seen};
 #[doc(hidden)]
 pub use revision::{FormerBehaviour, Revision};

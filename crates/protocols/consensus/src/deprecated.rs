@@ -1,6 +1,7 @@
 //! Former names, for code that was written against an earlier release.
 
-use crate::{multi_paxos, paxos, raft};
+use crate::paxos;
+use crate::v1::{multi_paxos, raft};
 
 impl multi_paxos::Config {
     #[deprecated = "use `Bugs::makes`"]

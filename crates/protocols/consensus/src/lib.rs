@@ -2,10 +2,11 @@
 
 mod deprecated;
 mod features;
-pub mod multi_paxos;
+mod multi_paxos;
 pub mod paxos;
-pub mod raft;
+mod raft;
 mod sources;
+pub mod v1;
 
 pub use sources::SOURCES;
 use splitbrain_registry::{Entry, explorable_entry};

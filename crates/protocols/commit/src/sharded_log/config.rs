@@ -6,8 +6,8 @@ use crate::families::sharded_store::{Assignment, Group, Placement, Shard};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
-use splitbrain_consensus::raft::{self, Raft};
+use splitbrain_consensus::v1::multi_paxos::{self, MultiPaxos};
+use splitbrain_consensus::v1::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, PlantedBug, Protocol, Revision, Span,
     schema_of,

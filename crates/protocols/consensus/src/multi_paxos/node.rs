@@ -189,8 +189,6 @@ impl Node for MultiPaxos {
             | Message::Decision { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 /// Returns the latest configuration in a snapshot.

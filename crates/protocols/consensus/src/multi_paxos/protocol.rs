@@ -126,6 +126,4 @@ impl Protocol for MultiPaxos {
     fn batch(config: &Config) -> u64 {
         u64::from(config.batch.min(config.window().unwrap_or(u32::MAX)))
     }
-
-    splitbrain_core::former_names!(Protocol);
 }

@@ -84,13 +84,11 @@ mod client;
 mod commit;
 mod compaction;
 mod config;
-mod consensus;
 mod disk;
 mod disruption;
 mod election;
 mod features;
 mod hosted;
-mod hosted_log;
 mod membership;
 mod message;
 mod mistakes;
@@ -105,12 +103,6 @@ mod words;
 
 pub use bugs::Bug;
 pub use config::{Config, Reads};
-pub use consensus::Consensus;
 pub use disk::{Change, Disk};
-pub(crate) use hosted::AsLog;
-pub use hosted::{
-    HostsLog, Next, Replica, check_config as check_hosted, check_with_snapshots, deadlines as hosted_deadlines,
-};
-pub use hosted_log::{Log, LogChange, LogMessage};
 pub use message::Message;
 pub use state::{Extras, Progress, Raft, Role, Timer, View};

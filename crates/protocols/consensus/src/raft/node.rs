@@ -208,7 +208,4 @@ impl Node for Raft {
             | Message::Confirm { term, .. } => Ok(Requires::FactOfSender(LogFact::Elected { term: *term })),
         }
     }
-
-    splitbrain_core::former_names!(Node);
-    const HEARS_SYNCS: bool = Self::NOTIFY_ON_SYNC;
 }

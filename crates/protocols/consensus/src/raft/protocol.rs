@@ -142,6 +142,4 @@ impl Protocol for Raft {
     fn batch(config: &Config) -> u64 {
         u64::from(config.batch)
     }
-
-    splitbrain_core::former_names!(Protocol);
 }

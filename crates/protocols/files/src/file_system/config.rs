@@ -4,7 +4,7 @@ use super::{Bug, FileSystem, bugs, limits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::raft::{self, Raft};
+use splitbrain_consensus::v1::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Chance, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId,
     NodeRole, PlantedBug, Protocol, Revision, schema_of,

@@ -8,7 +8,7 @@ use crate::parts::critical_section::{
     Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
-use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
     Record, Revision, SortedMap,

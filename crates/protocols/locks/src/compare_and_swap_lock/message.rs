@@ -1,7 +1,7 @@
 //! The messages.
 
 use crate::families::mutual_exclusion::{Lock, Owner};
-use splitbrain_consensus::raft::LogMessage;
+use splitbrain_consensus::v1::raft::LogMessage;
 use std::fmt;
 
 /// A change of a register, which succeeds only if nobody else has changed it.

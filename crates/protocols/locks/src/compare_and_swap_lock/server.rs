@@ -3,7 +3,7 @@
 use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Swap};
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Locking};
-use splitbrain_consensus::raft::{LogMessage, Next, Replica, Timer};
+use splitbrain_consensus::v1::raft::{LogMessage, Next, Replica, Timer};
 use splitbrain_core::node::{NodeId, SortedMap};
 
 /// The content of a register.

@@ -1,7 +1,7 @@
 //! The messages.
 
 use crate::views::View;
-use splitbrain_consensus::raft::LogMessage;
+use splitbrain_consensus::v1::raft::LogMessage;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::replicated_log::{Entry, Index, Term};
 use splitbrain_families::store::Op;

@@ -3,7 +3,7 @@
 use crate::views::disk::fact_of;
 use crate::views::{Change, Disk, Layout, Message, Server, Shared, Shown, Timer, View, ViewNode, ViewServer};
 use serde_json::json;
-use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, check_hosted, hosted_deadlines};
+use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, check_hosted, hosted_deadlines};
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
     Outcome, PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,

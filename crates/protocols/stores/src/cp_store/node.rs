@@ -5,7 +5,7 @@ use crate::families::shared_objects::{ObjectFact, SharedObjects, checks_except, 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::raft::{self, Change, Disk, Raft, Reads, Timer};
+use splitbrain_consensus::v1::raft::{self, Change, Disk, Raft, Reads, Timer};
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Deadline, Delays, Feature, Harness, Hosts, Leaders, Nanos, Need, Node, NodeId, NotDurable,
     Outcome, PlantedBug, Protocol, RequestId, Requires, StateConstraint, schema_of,

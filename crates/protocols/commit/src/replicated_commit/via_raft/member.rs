@@ -8,7 +8,7 @@ use crate::replicated_commit::via_raft::storage::{
     COORDINATOR, Command, Group, GroupChange, group_of, part_of, site_of,
 };
 use crate::replicated_commit::{Bug, Change, Config, Message, ReplicatedCommit, Timer, View};
-use splitbrain_consensus::raft::{self, Next as InLog, Replica as LogReplica};
+use splitbrain_consensus::v1::raft::{self, Next as InLog, Replica as LogReplica};
 use splitbrain_core::node::{Context, Deadline, NodeId, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
 use std::collections::VecDeque;

@@ -36,11 +36,11 @@ pub trait Consensus: Node<Family = ReplicatedLog> {
 
 impl Consensus for Raft {
     fn start_hosted(cx: &mut Context<Self>) -> Self {
-        Raft { is_hosted: true, ..Raft::start(cx) }
+        Raft(Self::step(cx, crate::raft::Raft::start_hosted))
     }
 
     fn last_applied(&self) -> Index {
-        self.last_applied
+        self.applied()
     }
 
     fn is_leader(&self) -> bool {
@@ -52,7 +52,7 @@ impl Consensus for Raft {
     }
 
     fn take_snapshot(&mut self, cx: &mut Context<Self>) {
-        self.compact_if_due(1, cx);
+        Self::step(cx, |cx| self.0.take_snapshot(cx));
     }
 
     fn extent(disk: &Disk) -> (Index, Index) {
