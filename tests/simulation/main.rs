@@ -29,6 +29,7 @@ mod plans;
 mod read_back;
 mod regressions;
 mod released;
+mod released_protocols;
 mod replay;
 mod scenarios;
 mod silent;

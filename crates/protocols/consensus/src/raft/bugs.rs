@@ -1,5 +1,7 @@
 //! Planted bugs: mistakes that implementers have made or could make. Each is one mark `planted!` in the protocol.
 //!
+//! A new bug comes last, because the released enum has the first ones.
+//!
 //! `caught_by` names the check that must fail first: an invariant or, for bugs that only prevent progress, an
 //! expectation of the scenario (`stalls`, `leader-within`, …).
 
@@ -248,5 +250,12 @@ planted_bugs! {
         about: "a leader holds new entries back until its next heartbeat, so every operation waits for a heartbeat",
         caught_by: "throughput",
         source: "MIT 6.5840, lab 4, TestSpeed: operations must be faster than heartbeats",
+    }
+    OldRoundConfirmed = "old-round-confirmed" {
+        about: "a follower confirms a round of an earlier term with its own term, so a leader that leads again takes \
+            the answer for one to a new round",
+        caught_by: "replies-match-model",
+        source: "Ongaro & Ousterhout 2014, section 5.1: a request with a stale term is rejected; splitbrain's own Raft \
+            up to 39550568",
     }
 }

@@ -89,6 +89,7 @@ impl Raft {
         // Each term counts its rounds from 1. The sender may lead again, and must not take this answer for one to a
         // round of its new term.
         let confirmed = if term == current_term { round } else { 0 };
+        planted!(cx, Bug::OldRoundConfirmed => let confirmed = round);
         formerly!(cx, Revision::Fifth => let confirmed = round);
         cx.send(from, Message::Confirmed { term: current_term, round: confirmed });
     }
