@@ -50,7 +50,23 @@ impl Prepared {
 
     /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
     pub fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
+        let is_unplayable = |run: &AnyRun| matches!(run.summary.ending, Ending::Unplayable(_));
+        let run = self.run_on_machines(seed, options, false);
+
+        // The timers in a schedule of servers need its machines. Servers must not start only because a file is read, so
+        // this choice cannot be made with that of a former protocol.
+        if is_unplayable(&run) && self.kind().takes_orders {
+            let former = self.run_on_machines(seed, options, true);
+            if !is_unplayable(&former) {
+                return former;
+            }
+        }
+        run
+    }
+
+    fn run_on_machines(&self, seed: u64, options: &mut RunOptions, has_former_machines: bool) -> AnyRun {
         let monitor = Rc::new(Monitor {
+            has_former_machines,
             logs_details: options.details,
             uses_snapshots: options.snapshots,
             progress: options.progress,

@@ -26,6 +26,8 @@ pub struct Monitor {
     pub has_used_snapshot: Cell<bool>,
     /// Sentences about the slow starts that no snapshot can replace.
     pub cold_starts: RefCell<Vec<String>>,
+    /// Whether a schedule needs the machines of cb24a9e2, on which the start of a driver and `gettimeofday` take turns.
+    pub has_former_machines: bool,
     pub progress: Option<Progress>,
     /// The first obstacle. Later ones are mostly its consequences.
     pub obstacle: RefCell<Option<Obstacle>>,
