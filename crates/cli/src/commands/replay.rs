@@ -129,7 +129,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u
     let searcher = Searcher { pool: &workers(args.jobs)?, quiet };
     let mut paths = Vec::new();
     for path in &args.failures {
-        paths.extend(if catalog.stored(path).is_some() {
+        paths.extend(if catalog.stored(path).is_some() || path.to_str().is_some_and(link::is_link) {
             vec![path.clone()]
         } else if path.is_dir() {
             failures_in(path)?

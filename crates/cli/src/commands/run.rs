@@ -70,9 +70,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let Ok((seed, mut finished)) = found.map_err(interrupted) else { return Ok(EXIT_CODE) };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
     let is_whole = !interrupt::is_set();
-    if is_whole {
-        warn_of_other_run(&scenario, seed, || Some(finished.summary.digest.clone()));
-    }
+    warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }

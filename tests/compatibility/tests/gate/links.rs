@@ -1,5 +1,6 @@
 //! Opens the links of the site without a browser, with the same steps as `link.js` and `splitbrain-web`.
 
+use crate::changes::changed_runs;
 use crate::release::{Release, read_lines};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use flate2::read::ZlibDecoder;
@@ -17,16 +18,19 @@ struct Link {
 }
 
 pub fn check(release: &Release) {
-    let mut failures = Vec::new();
+    let (changed, mut failures) = (changed_runs(release), Vec::new());
 
     for (number, line) in read_lines(&release.folder().join("links.txt")) {
         let [name, expected, fragment] = line.split(' ').collect::<Vec<_>>()[..] else {
             panic!("`{line}`: expected a name, a digest and a fragment");
         };
 
-        let found = digest_of(fragment).unwrap_or_else(|error| error.to_string());
-        if found != expected {
-            failures.push(format!("{}/links.txt:{number}: {name}: found {found}, expected {expected}", release.name));
+        let is_changed = changed.contains_key(&format!("link {name}"));
+        match digest_of(fragment) {
+            Ok(found) if (found != expected) == is_changed => {}
+            found => {
+                failures.push(format!("{}/links.txt:{number}: {name}: found {found:?}, had {expected}", release.name))
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 
 #![warn(clippy::all, unused_imports)]
 
+mod changes;
 mod drivers;
 mod interrupts;
 mod json;

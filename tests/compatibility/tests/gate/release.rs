@@ -39,6 +39,8 @@ impl Release {
 
         let mut command = Command::new(executable);
         command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0").env("PATH", search_path(folder));
+        // The loader of a server would search Cargo's folders, and its run would depend on the path of the checkout.
+        command.env_remove("LD_LIBRARY_PATH");
         command
     }
 }

@@ -1,5 +1,6 @@
 //! Repeats recorded commands and compares their results. `README.md` describes the format.
 
+use crate::changes::changed_runs;
 use crate::json::{KeyPaths, key_paths};
 use crate::release::{Release, read, read_lines};
 use serde_json::Value;
@@ -14,14 +15,20 @@ pub fn check(release: &Release, name: &str) {
 
     for (number, line) in read_lines(&release.folder().join(&file)) {
         if let Some(command) = line.strip_prefix("$ ") {
-            latest = Some(Outcome::of(release, command, &folder));
+            let outcome = latest.insert(Outcome::of(release, command, &folder));
+            for added in changed.get(command).iter().flat_map(|change| &change.added) {
+                let problem = outcome.check(added, &folder).err();
+                failures
+                    .extend(problem.map(|problem| format!("{}: {command}\n  `+ {added}`: {problem}", release.name)));
+            }
             continue;
         }
 
         let outcome = latest.as_mut().expect("a transcript starts with a command");
         let mut result = outcome.check(&line, &folder);
-        if changed.contains(&outcome.command) {
+        if let Some(change) = changed.get(&outcome.command) {
             result = match line.strip_prefix("same ") {
+                _ if change.removed.contains(&line) => must_fail(result),
                 Some(files) => compare_corrected_chart(outcome, release, files, &folder),
                 None if line.starts_with("prints ") && line.contains(" steps") => prints_other_steps(&line, outcome),
                 None => of_changed_run(&line, result),
@@ -36,19 +43,16 @@ pub fn check(release: &Release, name: &str) {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// Returns the commands whose seeds now give other runs on purpose.
-fn changed_runs(release: &Release) -> Vec<String> {
-    let path = release.folder().join("changed-runs.txt");
-    let lines = if path.exists() { read_lines(&path) } else { Vec::new() };
-    lines.into_iter().map(|(_, command)| command).collect()
+/// An exception that is not needed would hide the next change.
+fn must_fail(result: Result<(), String>) -> Result<(), String> {
+    if result.is_ok() { Err("this holds again: remove it from `changed-runs.txt`".to_owned()) } else { Ok(()) }
 }
 
-/// Judges a line about such a run. Its verdict, its exit code and its keys must still be the same.
+/// Judges a line about a changed run. Its verdict, its exit code and its keys must still be the same.
 fn of_changed_run(line: &str, result: Result<(), String>) -> Result<(), String> {
     match line.split(" = ").next() {
-        // An exception that is not needed would hide the next change.
-        Some("values .digest") if result.is_ok() => Err("remove this command from `changed-runs.txt`".to_owned()),
-        Some("values .digest" | "values .steps") => Ok(()),
+        Some("values .digest" | "values [].digest") => must_fail(result),
+        Some("values .steps") => Ok(()),
         _ => result,
     }
 }
@@ -110,11 +114,13 @@ impl Outcome {
         match line.split_once(' ') {
             Some(("exit", code)) => self.check_exit_code(code),
             Some(("prints", text)) => self.check_stdout(text),
+            Some(("warns", text)) if self.stderr.contains(text) => Ok(()),
+            Some(("warns", _)) => Err(format!("found\n{}", self.stderr)),
             Some(("json", source)) => self.select_json(source, folder),
             Some(("key", path)) => self.values_at(path).map(drop),
             Some(("values", expectation)) => self.check_values(expectation),
             Some(("same", files)) => compare_files(files, folder),
-            _ => Err("expected `exit`, `prints`, `json`, `key`, `values` or `same`".to_owned()),
+            _ => Err("expected `exit`, `prints`, `warns`, `json`, `key`, `values` or `same`".to_owned()),
         }
     }
 
