@@ -35,6 +35,7 @@ const EFFECTS: &[(&str, &str, &str)] = &[
     ("members", "members {n1}]", "fact Elected"),
     ("join", "members {n1,n2}]", "fact Elected"),
     ("leave", "members {n1}]", "fact Elected"),
+    ("transfer", "fact Elected { term: t2 }", "fact Elected"),
     ("slow", "0.110000000  c2#1 is done: 2", "0.040000000  c2#1 is done: 2"),
     ("partition", "0.020000000  n1 <x n2 Say#1: the link is cut", "0.040000000  c1#1 is done: 1"),
     ("partition-one-way", "n1 -> n2 Heard#1 { request: c1#1 } (cut off)", "0.040000000  c1#1 is done: 1"),

@@ -49,6 +49,7 @@ fn all_kinds() -> Vec<(Fault, Value)> {
         (Members::new().on(node), json!({})),
         (splitbrain::faults::Join::new().on(node), json!({})),
         (splitbrain::faults::Leave::new().on(node), json!({})),
+        (splitbrain::faults::Transfer::new().on(node), json!({})),
     ]
 }
 

@@ -127,7 +127,7 @@ macro_rules! convert_config {
 /// `Message`, `Timer` and `View` must be in scope.
 #[macro_export]
 macro_rules! released_node {
-    ($node:ident = $inner:ty) => {
+    ($node:ident = $inner:ty, family: $family:ty) => {
         const _: () = {
             use splitbrain_core::node::external::{Event, LogLine};
             use splitbrain_core::node::order::Order;
@@ -156,7 +156,7 @@ macro_rules! released_node {
             }
 
             impl Node for $node {
-                type Family = <$inner as Node>::Family;
+                type Family = $family;
                 type Config = Config;
                 type Stable = Disk;
                 type Message = Message;
@@ -300,7 +300,10 @@ macro_rules! released_protocol {
                     <$inner>::complete_config(config, nodes);
                 }
                 fn harness(config: &Config, nodes: u32) -> Harness {
-                    <$inner>::harness(&config.to_inner(), nodes)
+                    let mut harness = <$inner>::harness(&config.to_inner(), nodes);
+                    // No released timer stands for that order.
+                    harness.transfer_timeout = None;
+                    harness
                 }
                 splitbrain_core::former_names!(Protocol);
 

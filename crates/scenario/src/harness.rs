@@ -61,12 +61,23 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness, kind: NodeKind) -> O
             let why = format!("`{}` has no administrator that could want other members", file.protocol);
             return Some(Problem::at(key, why));
         }
+        if matches!(fault.kind, Kind::Transfer(_)) && harness.transfer_timeout.is_none() {
+            return Some(Problem::at(key, why_no_transfer(file, kind)));
+        }
         if let Some(problem) = impossible_on_machine(fault, harness, kind, &key) {
             return Some(problem);
         }
         let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));
         fault.targets().into_iter().find_map(problem)
     })
+}
+
+fn why_no_transfer(file: &ScenarioFile, kind: NodeKind) -> String {
+    if kind.takes_orders {
+        return "a server transfers its leadership with a command: add that to `config.actions`, and use `action`"
+            .into();
+    }
+    format!("`{}` cannot transfer its leadership: only the built-in `raft` has this fault", file.protocol)
 }
 
 fn impossible_on_machine(fault: &Fault, harness: &Harness, kind: NodeKind, key: &str) -> Option<Problem> {
@@ -99,6 +110,7 @@ fn find_action<'h>(name: &str, harness: &'h Harness) -> Result<&'h NamedAction, 
 pub(crate) fn check_order(order: Order, harness: &Harness) -> Result<(), String> {
     match order {
         Order::Stop(_) => Ok(()),
+        Order::Transfer(_) => Err("a server takes no `transfer`: expected `action NAME`".to_owned()),
         Order::Act(name) => find_action(name, harness).map(drop),
         Order::Damage { files, .. } => check_pattern(files),
     }

@@ -53,6 +53,9 @@ pub struct Harness {
     /// The key of `config` whose `sets` the fault `members` replaces, if this configuration has an administrator.
     #[doc(hidden)]
     pub administrator: Option<&'static str>,
+    /// The time after which a leader gives up a transfer of its role. `None` if it takes no such order.
+    #[doc(hidden)]
+    pub transfer_timeout: Option<Nanos>,
     /// The default workload, unless it is the demanding one.
     #[doc(hidden)]
     pub plain_workload: Option<super::workload::PlainWorkload>,

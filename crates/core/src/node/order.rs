@@ -1,12 +1,13 @@
-//! What a fault asks of a machine, and the text of that in traces and schedules.
+//! What a fault asks of a node or its machine, and the text of that in traces and schedules.
 
 use crate::interned::intern;
+use crate::node::NodeId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// A request to a machine. It declines one that it cannot carry out.
+/// A request to a node or its machine. It declines one that it cannot carry out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Order {
     /// Asks the server to end.
@@ -15,6 +16,8 @@ pub enum Order {
     Act(&'static str),
     /// Damages one of the files that match a pattern. The random number selects the file, and the place in it.
     Damage { files: &'static str, how: Harm, draw: u32 },
+    /// Asks the leader to hand its role over to this node.
+    Transfer(NodeId),
 }
 
 /// A signal with which servers are asked to end.
@@ -104,6 +107,7 @@ impl fmt::Display for Order {
             Order::Stop(StopSignal::Term) => f.write_str("stop"),
             Order::Stop(signal) => write!(f, "stop {signal}"),
             Order::Act(name) => write!(f, "action {name}"),
+            Order::Transfer(successor) => write!(f, "transfer to {successor}"),
             Order::Damage { files, how, draw } => write!(f, "{} {draw} {}", how.word(), serde_json::Value::from(files)),
         }
     }
@@ -115,8 +119,8 @@ impl FromStr for Order {
     fn from_str(text: &str) -> Result<Order, String> {
         let wrong = || {
             format!(
-                "`{text}` is not an order: expected `stop`, `stop SIGINT`, `action NAME`, or `flip`, `truncate` or \
-                 `delete` with a number and a pattern, such as `flip 7 \"wal/*.log\"`"
+                "`{text}` is not an order: expected `stop`, `stop SIGINT`, `action NAME`, `transfer to n2`, or \
+                 `flip`, `truncate` or `delete` with a number and a pattern, such as `flip 7 \"wal/*.log\"`"
             )
         };
 
@@ -125,6 +129,7 @@ impl FromStr for Order {
             ("stop", "") => Ok(Order::Stop(StopSignal::Term)),
             ("stop", signal) => serde_json::from_value(signal.into()).map(Order::Stop).map_err(|_| wrong()),
             ("action", name) if !name.is_empty() => Ok(Order::Act(intern(name))),
+            ("transfer", rest) => Ok(Order::Transfer(rest.strip_prefix("to ").ok_or_else(wrong)?.parse()?)),
             (_, rest) => {
                 let (draw, files) = rest.split_once(' ').ok_or_else(wrong)?;
                 let how = serde_json::from_value(verb.into()).map_err(|_| wrong())?;
@@ -145,7 +150,9 @@ mod tests {
         for order in [Order::Stop(StopSignal::Term), Order::Stop(StopSignal::Usr1), Order::Act("fail-over"), damage] {
             assert_eq!(order.to_string().parse(), Ok(order));
         }
-        for wrong in ["", "stop now", "action", "flip 7", "flip 7 wal", "flip x \"wal\"", "melt 7 \"wal\""] {
+        assert_eq!("transfer to n2".parse(), Ok(Order::Transfer(NodeId::new(1))));
+        for wrong in ["", "stop now", "action", "transfer", "flip 7", "flip 7 wal", "flip x \"wal\"", "melt 7 \"wal\""]
+        {
             assert!(wrong.parse::<Order>().is_err(), "{wrong}");
         }
     }

@@ -256,7 +256,7 @@ pub trait Node: Sized + 'static {
         true
     }
 
-    /// Returns the timer that stands for an event of the node's machine. It fires without being set.
+    /// Returns the timer that stands for an order, or for an event of the node's machine. It fires without being set.
     #[doc(hidden)]
     fn timer_for(_: super::external::Event) -> Option<Self::Timer> {
         None

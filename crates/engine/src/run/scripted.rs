@@ -375,8 +375,16 @@ impl ScriptedRun {
 
     fn order(&mut self, node: NodeId, order: Order) -> Result<(), String> {
         self.up(node)?;
+        if let Order::Transfer(successor) = order {
+            successor.in_cluster(self.cluster.nodes())?;
+        }
         let timer = self.nodes.timer_for(node, external::Event::Order(order), &mut self.transport);
-        self.nodes.fire(node, timer.ok_or("only servers take orders")?, &mut self.cluster, &mut self.transport);
+        self.nodes.fire(
+            node,
+            timer.ok_or("this protocol does not take that order")?,
+            &mut self.cluster,
+            &mut self.transport,
+        );
         Ok(())
     }
 

@@ -32,6 +32,7 @@ impl Server {
             }
             Order::Act(name) => self.act(name, cx),
             Order::Damage { files, how, draw } => self.damage(files, how, draw, cx),
+            Order::Transfer(_) => Err("a server takes no such order".to_owned()),
         };
         if let Some(surroundings) = cx.surroundings() {
             surroundings.refusal.replace(result.err());

@@ -215,6 +215,13 @@ fault_kinds! {
 
     /// A node stops being a member. It keeps running.
     "leave" => Leave(), target: NODES {}
+
+    /// The leader hands its role over to another node. If there is no leader, the fault waits for one.
+    "transfer" => Transfer(), target: "The node that should lead next. Default: a follower." or "a_follower" {}
+}
+
+fn a_follower() -> Target {
+    Target::Follower
 }
 
 fn all_nodes() -> Target {
@@ -253,6 +260,7 @@ impl Kind {
             Kind::Heal(Heal { peer: Some(peer), one_way }) => {
                 format!("heal {subject}{}{peer}", if *one_way { "->" } else { " " })
             }
+            Kind::Transfer(_) => format!("transfer leadership to {subject}"),
             Kind::Request(Request { op }) => format!("request {subject} {op}"),
             Kind::Plant(Plant { bugs }) if bugs.is_empty() => format!("plant no bugs on {subject}"),
             Kind::Plant(Plant { bugs }) => format!("plant {} on {subject}", bugs.join(", ")),
@@ -285,6 +293,15 @@ impl Fault {
             )),
             Kind::Failpoint(failpoint) => failpoint.check(self.timing.length),
             Kind::Request(_) => self.check_request(),
+            Kind::Transfer(_) => match self.target {
+                Some(Target::Node(_) | Target::Follower | Target::Random | Target::Next | Target::Emitter) | None => {
+                    Ok(())
+                }
+                Some(other) => Err((
+                    "target",
+                    format!("found `{other}`, expected the one node that should lead: `n2` or `follower`"),
+                )),
+            },
             Kind::Members(_) => match self.target {
                 Some(Target::Node(_) | Target::Nodes(_)) | None => Ok(()),
                 Some(other) => Err(("target", format!("found `{other}`, expected nodes by their names: `n1,n2,n4`"))),
@@ -305,6 +322,7 @@ impl Fault {
             Kind::Clock(Clock { change: ClockChange::Jump(_) }) => {
                 "a jump is never reversed: leave `for` out, or use `offset`"
             }
+            Kind::Transfer(_) => "a transfer is not reversed: leave `for` out, or add one back",
             Kind::Restart(_)
             | Kind::Resume(_)
             | Kind::Heal(_)

@@ -123,6 +123,7 @@ impl Fault {
                 let bugs = if plant.bugs.is_empty() { "nothing".to_owned() } else { plant.bugs.join(",") };
                 head(kind, bugs, &["target", "bugs"])
             }
+            Kind::Transfer(_) => head(kind, format!("leadership to {nodes}"), &["target"]),
             Kind::Plant(_) | Kind::Action(_) => None,
             _ => head(kind, nodes, &["target"]),
         }

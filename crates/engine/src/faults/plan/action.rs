@@ -63,6 +63,8 @@ pub enum Action {
     Join,
     /// Removes the nodes from the members.
     Leave,
+    /// Asks the leader to hand its role over to the node.
+    Transfer,
 }
 
 impl Action {
@@ -117,6 +119,7 @@ impl Action {
             Kind::Members(_) => Action::Members,
             Kind::Join(_) => Action::Join,
             Kind::Leave(_) => Action::Leave,
+            Kind::Transfer(_) => Action::Transfer,
         }
     }
 

@@ -5,6 +5,7 @@ use crate::faults::frozen::frozen;
 use crate::faults::plan::{Action, NodeFault, Planned, Remains, Window};
 use crate::run::faults::{
     Blockade, Degrades, Disks, Lasting, Machines, Membership, Targets, guests, link_faults, machines, node_faults,
+    transfers,
 };
 use crate::run::{FaultEvent, PendingCrash, Setup, World};
 use splitbrain_core::node::{Nanos, NodeId};
@@ -175,6 +176,7 @@ impl Injector {
             Action::Members => self.membership.want_members(world, by, nodes),
             Action::Join => self.membership.join(world, by, nodes),
             Action::Leave => self.membership.leave(world, by, nodes),
+            Action::Transfer => nodes.iter().for_each(|successor| transfers::transfer(world, by, *successor)),
             Action::Arm(_) => unreachable!("a failpoint waits for its call"),
         }
     }

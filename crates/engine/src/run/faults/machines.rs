@@ -77,6 +77,7 @@ impl Machines {
             (None, Order::Stop(signal)) => format!("stops its server with {signal}"),
             (None, Order::Act(name)) => format!("runs the action `{name}`"),
             (None, Order::Damage { files, .. }) => format!("gets damage to `{files}`"),
+            (None, Order::Transfer(_)) => unreachable!("a machine does not lead"),
         };
         world.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} {text}")));
         world.cluster.note_fault(Some(node), || text);
@@ -116,7 +117,7 @@ impl Injector {
         let mut deliver = |world: &mut World| self.machines.deliver(world, ordered);
         match ordered.order {
             Order::Damage { .. } => self.disks.damage_files(world, ordered.by, ordered.node, deliver),
-            Order::Stop(_) | Order::Act(_) => _ = deliver(world),
+            Order::Stop(_) | Order::Act(_) | Order::Transfer(_) => _ = deliver(world),
         }
     }
 

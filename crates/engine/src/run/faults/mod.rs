@@ -16,6 +16,7 @@ mod members;
 pub mod node_faults;
 mod repairs;
 mod targets;
+mod transfers;
 
 pub(super) use {agenda::Agenda, crashes::Outage, inject::Injector};
 pub(super) use {blockade::Blockade, degrades::Degrades, disks::Disks, lasting::Lasting};

@@ -129,6 +129,11 @@ impl Injector {
 
     fn resolve_one(&mut self, world: &mut World, planned: usize) -> Option<Vec<NodeId>> {
         let fault = world.agenda.declared(planned);
+        // A transfer names the successor, but it is the leader that acts.
+        if world.agenda[planned].action == Action::Transfer && world.leader().is_none() {
+            return None;
+        }
+
         // The shape `any` declares no target.
         let declared = fault.target.or(fault.shape().and_then(|shape| Some(shape.target()?.0)));
         if let Some(whom) = world.agenda[planned].whom.clone() {

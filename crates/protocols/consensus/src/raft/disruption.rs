@@ -125,7 +125,8 @@ impl Raft {
         if cx.config().membership.is_some() {
             cx.cancel_timer(Timer::Administrator);
         }
-        if cx.config().transfer.is_some() {
+        let is_transferring = matches!(&self.role, Role::Leader { extras, .. } if extras.successor.is_some());
+        if cx.config().transfer.is_some() || is_transferring {
             cx.cancel_timer(Timer::Transfer);
         }
     }

@@ -76,8 +76,8 @@
 //! | `transfer` | leaders transfer their leadership | thesis, 3.10 |
 //!
 //! **What is left out.** Snapshots are sent in one piece, not in chunks (7). Followers do not answer reads (thesis,
-//! 6.4); they redirect clients to the leader. There is no external administrator: from time to time, the leader itself
-//! starts a change of members or a transfer, chosen from the options in the configuration.
+//! 6.4); they redirect clients to the leader. Nobody outside the cluster changes its members: from time to time, the
+//! leader itself starts a change, chosen from the options in the configuration.
 
 mod bugs;
 mod client;

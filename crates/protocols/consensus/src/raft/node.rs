@@ -5,6 +5,8 @@ use crate::raft::state::LatestConfiguration;
 use crate::raft::{Change, Config, Disk, Message, Raft, Role, Timer, View};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::marks::planted;
+use splitbrain_core::node::external::Event;
+use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Context, Fact, Node, NodeId, NotDurable, Record, RequestId, Requires};
 use splitbrain_core::spec::picture::Votes;
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, ReplicatedLog, Term};
@@ -102,7 +104,18 @@ impl Node for Raft {
             Timer::Quorum => self.check_quorum(cx),
             Timer::Administrator => self.choose_members(cx),
             Timer::Transfer => self.on_transfer_timer(cx),
+            Timer::TransferTo(successor) => self.transfer_to(successor, cx),
         }
+    }
+
+    fn timer_for(event: Event) -> Option<Timer> {
+        let Event::Order(Order::Transfer(successor)) = event else { return None };
+        Some(Timer::TransferTo(successor))
+    }
+
+    fn order_of(timer: Timer) -> Option<Order> {
+        let Timer::TransferTo(successor) = timer else { return None };
+        Some(Order::Transfer(successor))
     }
 
     const NOTIFY_ON_SYNC: bool = true;

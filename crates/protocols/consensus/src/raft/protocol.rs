@@ -93,6 +93,8 @@ impl Protocol for Raft {
         let mut harness = Harness::default();
         harness.administrator = config.membership.is_some().then_some("membership");
         harness.ignores_deposed_leaders = true;
+        // The successor has one timeout to catch up, and one for its election.
+        harness.transfer_timeout = Some(config.election_timeout.min * 2);
         harness
     }
 

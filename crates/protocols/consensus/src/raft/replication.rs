@@ -264,9 +264,7 @@ impl Raft {
         if self.configuration.is_some() {
             self.advance_membership(cx);
         }
-        if cx.config().transfer.is_some() {
-            self.hand_over_if_ready(cx);
-        }
+        self.hand_over_if_ready(cx);
     }
 
     /// "With this information, the leader can decrement nextIndex to bypass all of the conflicting entries in that

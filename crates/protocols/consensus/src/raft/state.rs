@@ -27,6 +27,8 @@ pub enum Timer {
     Administrator,
     /// Starts a leadership transfer, or gives up the current one.
     Transfer,
+    /// An administrator's order to transfer the leadership to this node. It fires without being set.
+    TransferTo(NodeId),
 }
 
 /// The role of a node, with the state that belongs to it.

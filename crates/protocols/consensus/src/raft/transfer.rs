@@ -5,8 +5,8 @@
 //! "If leadership transfer does not complete after about an election timeout, the prior leader aborts the transfer and
 //! resumes accepting client requests."
 //!
-//! If `transfer` is configured, each leader does this from time to time. It picks the new leader at random among the
-//! voters.
+//! The fault `transfer` asks the leader for this. If the option `transfer` is set, each leader also does it from time
+//! to time, and picks the new leader at random among the voters.
 
 use crate::raft::election::Campaign;
 use crate::raft::{Message, Raft, Role, Timer};
@@ -17,18 +17,30 @@ use splitbrain_families::replicated_log::{LogFact, Term};
 impl Raft {
     /// Starts a transfer, or gives up the current one.
     pub(super) fn on_transfer_timer(&mut self, cx: &mut Context<Self>) {
-        let Some(every) = cx.config().transfer else { return };
         let others: Vec<NodeId> = cx.peers().filter(|peer| self.is_voter(*peer)).collect();
         let Role::Leader { extras, .. } = &mut self.role else { return };
 
         // The successor may be down, and clients are refused for as long as the transfer lasts.
         let abandoned = extras.successor.take();
         planted!(cx, Bug::TransferNeverGivenUp if abandoned.is_some() => extras.successor = abandoned);
+
+        let Some(every) = cx.config().transfer else { return };
         if abandoned.is_some() || others.is_empty() {
             return cx.set_timer(Timer::Transfer, every);
         }
+        let successor = others[cx.choose(others.len() as u64) as usize];
+        self.transfer_to(successor, cx);
+    }
 
-        extras.successor = Some(others[cx.choose(others.len() as u64) as usize]);
+    /// Starts a transfer, instead of any that is under way.
+    pub(super) fn transfer_to(&mut self, successor: NodeId, cx: &mut Context<Self>) {
+        // Only another voter can win the election. An administrator may not know the members, or who leads.
+        if successor == cx.id() || !self.is_voter(successor) {
+            return;
+        }
+        let Role::Leader { extras, .. } = &mut self.role else { return };
+
+        extras.successor = Some(successor);
         cx.set_timer(Timer::Transfer, cx.config().election_timeout.min);
         self.hand_over_if_ready(cx);
     }

@@ -47,6 +47,10 @@ pub(crate) fn lines(
     works: &dyn Fn(&Value) -> bool,
 ) -> String {
     let clues = Clues::of(written, names, size);
+    // The first node of such a line may be the old leader, so a guess could reverse the transfer.
+    if clues.verb == "transfer" {
+        return String::new();
+    }
 
     // Each attempt keeps less of what the user wrote.
     let without = |keys: &[&str]| clues.times.clone().into_iter().filter(|(key, _)| !keys.contains(&&**key)).collect();

@@ -23,7 +23,7 @@ pub(super) enum Verb {
 }
 
 /// Other names of verbs, and the usual one.
-const SYNONYMS: [(&[&str], &str); 11] = [
+const SYNONYMS: [(&[&str], &str); 12] = [
     (&["revive"], "recover"),
     (&["skew", "drift", "clock-skew", "clock-offset", "clock-drift"], "clock"),
     (&["unpause"], "resume"),
@@ -35,6 +35,7 @@ const SYNONYMS: [(&[&str], &str); 11] = [
     (&["duplicate"], "duplication"),
     (&["add", "add-node"], "join"),
     (&["remove", "remove-node"], "leave"),
+    (&["transfer-leadership", "transfer-leader"], "transfer"),
 ];
 
 /// A verb that is no kind of fault.
@@ -175,6 +176,7 @@ impl Verb {
                 }
                 "plant" if words.take(&["nothing"]).is_some() => (kind.word, json!({ "bugs": [] })),
                 "plant" => (kind.word, json!({ "bugs": words.groups(Mark::And)?.groups.concat() })),
+                "transfer" => (kind.word, successor(words)?),
                 "action" if subject.as_str().is_some_and(|name| !name.contains(' ')) => {
                     return Ok((kind.word, object(json!({ "run": subject }))));
                 }
@@ -189,6 +191,21 @@ impl Verb {
 
 fn object(keys: Value) -> Object {
     if let Value::Object(keys) = keys { keys } else { unreachable!("each rule gives an object") }
+}
+
+/// Reads `leadership to n2`, or a part of that. Without a node, the keys or the default have it.
+fn successor(words: &mut Words) -> Result<Value, Refusal> {
+    if words.take_phrase(&[&["the", "?"], &["leadership", "leader", "?"], &["to"]]) {
+        return Ok(json!({ "target": words.target()? }));
+    }
+    // In `transfer leadership n2`, the node could be the old leader or the new one.
+    if words.take_phrase(&[&["the", "?"], &["leadership"]]) {
+        return match words.peek() {
+            None => Ok(json!({})),
+            Some(word) => Err(format!("found `{word}`, expected `to` and the node that should lead").into()),
+        };
+    }
+    Ok(json!({ "target": words.target()? }))
 }
 
 /// Reads a node and an operation. The family has the grammar of the operation.

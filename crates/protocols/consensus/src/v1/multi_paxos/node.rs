@@ -3,6 +3,7 @@
 use super::config::BUGS;
 use super::{Change, Config, Disk, Message, Timer, View};
 use crate::multi_paxos as inner;
+use splitbrain_families::replicated_log::ReplicatedLog;
 use splitbrain_registry::{released_node, released_protocol};
 use std::fmt;
 
@@ -10,7 +11,7 @@ use std::fmt;
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct MultiPaxos(pub(super) inner::MultiPaxos);
 
-released_node!(MultiPaxos = inner::MultiPaxos);
+released_node!(MultiPaxos = inner::MultiPaxos, family: ReplicatedLog);
 released_protocol!(MultiPaxos = inner::MultiPaxos, constraints: [0, 1, 2]);
 
 impl fmt::Debug for MultiPaxos {

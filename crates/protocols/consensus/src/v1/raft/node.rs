@@ -4,7 +4,7 @@ use super::config::BUGS;
 use super::{Change, Config, Disk, Message, Timer, View};
 use crate::raft as inner;
 use splitbrain_core::node::NodeId;
-use splitbrain_families::replicated_log::Index;
+use splitbrain_families::replicated_log::{Index, ReplicatedLog};
 use splitbrain_families::store::{Element, Key};
 use splitbrain_registry::{released_node, released_protocol};
 use std::fmt;
@@ -13,7 +13,7 @@ use std::fmt;
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Raft(pub(super) inner::Raft);
 
-released_node!(Raft = inner::Raft);
+released_node!(Raft = inner::Raft, family: ReplicatedLog);
 released_protocol!(Raft = inner::Raft, constraints: [0, 1, 2]);
 
 impl Raft {

@@ -27,7 +27,10 @@ pub enum Timer {
     Transfer,
 }
 
-convert_enum!(Timer = inner::Timer { Election, Heartbeat, Recency, Quorum, Administrator, Transfer });
+convert_enum!(
+    Timer = inner::Timer { Election, Heartbeat, Recency, Quorum, Administrator, Transfer }
+    later { inner::Timer::TransferTo(_) }
+);
 
 /// The state of a node as shown in traces.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
