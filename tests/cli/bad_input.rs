@@ -232,6 +232,7 @@ fn a_scenario_that_says_something_wrong_is_told_where() {
 
 /// Files that contain no scenario at all.
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_file_that_is_no_scenario_is_told_so() {
     let deep = format!("{}\"config\": {}1{}}}", &raft("")[..50], "{\"a\": ".repeat(200), "}".repeat(200));
     let good = raft(r#""seed": 1"#);

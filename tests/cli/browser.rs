@@ -27,7 +27,7 @@ pub fn page(scenario: &str, name: &str) -> PathBuf {
 }
 
 fn page_with(arguments: &[&str], name: &str) -> PathBuf {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let path = crate::scratch::of_test().join(name);
     splitbrain(&[&["view"], arguments, &["--out", path.to_str().unwrap()]].concat());
     path
 }
@@ -206,7 +206,7 @@ fn two_runs_can_be_compared() {
 #[test]
 #[ignore = "needs Chromium"]
 fn a_recorded_history_shows_the_conflicting_operations() {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let folder = crate::scratch::of_test();
     let (history, page) = (folder.join("inversion.jsonl"), folder.join("inversion.html"));
     let lines = [
         r#"{"process":1,"type":"invoke","op":"put k1 1"}"#,
@@ -243,7 +243,7 @@ fn a_scenario_cannot_add_elements_or_scripts() {
         "about": hostile, "protocol": "echo", "nodes": 2, "workload": { "clients": 1, "operations": 3 },
         "run": { "for": "1s" }
     });
-    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("hostile.json");
+    let file = crate::scratch::of_test().join("hostile.json");
     std::fs::write(&file, scenario.to_string()).unwrap();
     let shown = evaluate(
         &page(file.to_str().unwrap(), "hostile.html"),
@@ -269,7 +269,7 @@ fn the_page_can_be_photographed() {
 #[test]
 #[ignore = "needs Chromium"]
 fn a_proof_is_shown_in_steps_with_the_names_of_its_transactions() {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let folder = crate::scratch::of_test();
     let (history, page) = (folder.join("stale.hist"), folder.join("stale.html"));
     std::fs::write(&history, "[x:=1] [x:=2] [x==1]").unwrap();
     let arguments = ["check", history.to_str().unwrap(), "--html", page.to_str().unwrap()];
@@ -283,7 +283,7 @@ fn a_proof_is_shown_in_steps_with_the_names_of_its_transactions() {
 #[test]
 #[ignore = "needs Chromium"]
 fn a_profile_shows_its_charts_limits_and_commands() {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let folder = crate::scratch::of_test();
     let (scenario, out) = (folder.join("<img src=x>.json"), folder.join("profile"));
     std::fs::write(&scenario, r#"{ "about": "x", "protocol": "raft", "nodes": 3 }"#).unwrap();
     splitbrain(&["profile", scenario.to_str().unwrap(), "echo", "--seeds", "0..3", "--out", out.to_str().unwrap()]);

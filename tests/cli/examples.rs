@@ -32,8 +32,7 @@ fn example_with_seed(name: &str, args: &[&str], seed: &str) -> (i32, String, Str
 }
 
 fn scenario(name: &str, protocol: &str) -> String {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples").join(name);
-    let _ = std::fs::remove_dir_all(&folder);
+    let folder = crate::folder(name);
     let path = folder.join("scenario.json").to_string_lossy().into_owned();
     let (code, _, err) = example(name, &["new", protocol, "--out", &path]);
     assert_eq!((code, err.as_str()), (0, ""));
@@ -88,7 +87,7 @@ fn a_mistake_in_a_family_of_ones_own_is_found() {
 #[test]
 fn a_profile_works_for_a_protocol_and_a_family_of_the_user() {
     for (name, protocol) in [("mirror", "mirror"), ("own_family", "tickets")] {
-        let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples").join(format!("profile-of-{name}"));
+        let out = crate::scratch::of_test().join(format!("profile-of-{name}"));
         let args = ["profile", protocol, "--seeds", "0..2", "--scale", "1", "--out", out.to_str().unwrap()];
         let (code, printed, err) = example(name, &args);
         assert!(code == 0 && printed.contains("crashed nodes     at "), "{printed}{err}");
@@ -101,7 +100,7 @@ fn a_profile_works_for_a_protocol_and_a_family_of_the_user() {
 fn nines_works_for_a_protocol_and_a_family_of_the_user() {
     // Each node is down for 1 % of the time. A mirror needs any two of three, and all tickets come from one.
     for (name, protocol, law) in [("mirror", "mirror", 2.98e-4), ("own_family", "tickets", 0.01)] {
-        let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples").join(format!("nines-of-{name}"));
+        let out = crate::scratch::of_test().join(format!("nines-of-{name}"));
         let args = ["nines", protocol, "--mtbf", "99h", "--mttr", "1h", "--precision", "50%", "--json", "--out"];
         let (code, printed, err) = example(name, &[&args[..], &[out.to_str().unwrap()]].concat());
         assert!(code == 0 && printed.contains(&format!("{name} view ")), "{printed}{err}");

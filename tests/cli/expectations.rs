@@ -33,6 +33,7 @@ fn every_command_keeps_a_fact_that_must_never_occur() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn every_command_checks_or_names_each_key() {
     let of_raft = json!({
         "at-most": ["Elected x9", "Elected x0"], "reaches": ["Elected x99"], "blocks": { "while": "nap" },

@@ -104,6 +104,7 @@ fn steps_have_no_debug_text_and_no_hashes() {
 
 /// These bugs are consulted in earlier steps too, and the map-reduce job begins with a random choice.
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_first_mark_is_where_a_correct_node_differs() {
     for bug in [
         "chain-replication --bug committed-before-tail",
@@ -223,6 +224,7 @@ fn add_labels(path: &Path, labels: &mut BTreeSet<String>) {
 
 /// The source has the labels of rare reports too.
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn explain_knows_every_label() {
     let mut labels = BTreeSet::new();
     for folder in ["crates/report/src", "crates/cli/src/commands", "crates/cli/src/shared"] {

@@ -163,7 +163,8 @@ fn a_sweep_stops_early_and_writes_what_ci_servers_read() {
     let xml = folder.join("report.xml");
     let all = ["sweep", "raft", "--swarm", "--only-plan", "figure-eight", "--seeds", "0..2000", "--set", BUG];
     let options = ["--until-failure", "--shrink", "first", "--junit", xml.to_str().unwrap()];
-    let found = ran(&[&all[..], &options].concat());
+    let found: Ran = crate::program().current_dir(&folder).args(all).args(options).output().unwrap().into();
+    assert_eq!(found.err, "");
     assert!(found.code == 1 && found.out.contains("\nseeds      0..256 (256)"), "{}", found.out);
     assert!(found.out.contains("\nshrunk from seed "), "{}", found.out);
     let xml = std::fs::read_to_string(xml).unwrap();

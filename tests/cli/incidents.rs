@@ -37,6 +37,7 @@ fn is_within(event: &Value, from_ms: u64, to_ms: u64) -> bool {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn every_incident_fails_and_has_a_twin_that_passes() {
     let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/incidents")).unwrap();
     let paths: Vec<String> = folder.map(|entry| entry.unwrap().path().display().to_string()).collect();
@@ -53,7 +54,7 @@ fn every_incident_fails_and_has_a_twin_that_passes() {
 fn an_empty_disk_is_in_schedules_and_survives_shrinking() {
     let path = "scenarios/incidents/etcd-empty-disk.json";
     assert_replays(&file("empty-disk", std::fs::read(path).unwrap()), "empty-disk n");
-    let shrunk = splitbrain(&["shrink", path]);
+    let shrunk = splitbrain(&["shrink", path, "--out", &file("shrunk", "")]);
     assert!(shrunk.value("verdict").ends_with(" got an empty disk"), "{}", shrunk.out);
     assert!(shrunk.out.contains(" disk is replaced by an empty one"), "{}", shrunk.out);
     assert_eq!(splitbrain(&["run", path, "--set", "faults[0].crash.disk=same", "--set", "expect={}"]).code, 0);

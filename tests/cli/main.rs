@@ -69,6 +69,7 @@ mod real_histories;
 mod real_servers;
 mod reference;
 mod relations;
+mod scratch;
 mod script_requests;
 mod scripts;
 mod searching;
@@ -83,10 +84,12 @@ mod shrunk_in_browser;
 mod site;
 mod site_lessons;
 mod starts_of_servers;
+mod stored_runs;
 mod stories;
 mod supervised;
 mod tcp;
 mod terminal;
+mod transfers;
 mod travels_of_servers;
 mod typed;
 mod untested;
@@ -96,8 +99,9 @@ mod viewing;
 mod workloads_of_servers;
 mod writing;
 
+use scratch::{file, folder};
 use serde_json::Value;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Output};
 
 const LEADER_CRASH: &str = "scenarios/raft/leader-crash.json";
@@ -149,7 +153,9 @@ impl Ran {
 }
 
 fn splitbrain(args: &[&str]) -> Ran {
-    program().args(args).output().expect("the program starts").into()
+    let ran: Ran = program().args(args).output().expect("the program starts").into();
+    assert!(!ran.out.contains(" output/shrunk/"), "all tests would share that folder: give {args:?} an `--out`");
+    ran
 }
 
 /// Runs a command, checks its exit code and a part of its output, and returns the output.
@@ -159,21 +165,6 @@ fn expect_in(folder: &Path, command: &str, code: i32, part: &str) -> String {
     let text = ran.out + &ran.err;
     assert!(ran.code == code && text.contains(part), "{command}: exit code {}, `{part}`?\n{text}", ran.code);
     text
-}
-
-/// Creates an empty folder with this name.
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("cli").join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    folder
-}
-
-/// Creates a file in an empty folder with this name.
-fn file(name: &str, content: impl AsRef<[u8]>) -> String {
-    let path = folder(name).join("scenario.json");
-    std::fs::write(&path, content).unwrap();
-    path.to_str().unwrap().to_owned()
 }
 
 /// Returns a text in each form in which editors and shells save it.

@@ -29,6 +29,7 @@ fn first_night(name: &str) -> (PathBuf, PathBuf) {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_fix_needs_as_many_seeds_as_its_control_demands() {
     let (here, file) = first_night("control");
     let stored = edit(&file, |file| file["scenario"]["config"]["bugs"] = json!([]));

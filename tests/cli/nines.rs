@@ -49,6 +49,7 @@ fn raft_lacks_a_majority_as_long_as_the_binomial_law_says() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn failovers_cost_about_one_election_timeout() {
     // The leader fails 12 times a year. The first of two timers expires after 4/3 T, and requests wait for 1 s.
     let report = nines(&folder("nines-failover"), &format!("raft --vary election_timeout=3s..6s,6s..12s {RATES}"));
@@ -197,6 +198,7 @@ fn bad_input_gets_its_cause() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_cluster_that_does_not_recover_gets_no_figure() {
     // The first stalls. The second serves until other nodes fail.
     for (layout, why) in [

@@ -45,63 +45,7 @@ fn a_schedule_that_fits_no_behaviour_gets_its_wrong_line_and_advice() {
 }
 
 #[test]
-fn an_old_failure_file_keeps_its_run_until_the_user_changes_it() {
-    let path = "tests/compatibility/47a0bbad/files/changed-failures/multi-paxos.json";
-    let warning = "repeats with `multi-paxos` of an earlier release";
-
-    let replayed = splitbrain(&["replay", path]);
-    assert!(
-        replayed.out.contains("still fails: leader-completeness was violated (the run is the same"),
-        "{}",
-        replayed.out
-    );
-    assert!(replayed.err.contains(warning) && splitbrain(&["run", path]).err.contains(warning));
-
-    let recorded: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
-    let cause = splitbrain(&["cause", path, "--futures", "2"]).out;
-    assert!(cause.contains(recorded["evidence"].as_str().unwrap()), "{cause}");
-
-    let corrected = splitbrain(&["run", path, "--set", "config.bugs=[]"]);
-    assert!(corrected.code != 1 && !corrected.err.contains(warning), "{}{}", corrected.out, corrected.err);
-}
-
-/// Seed 2 shows this bug only on the ring that earlier releases used for all seeds.
-#[test]
-fn a_scenario_that_names_the_seed_of_its_failure_keeps_its_verdict() {
-    let text = std::fs::read_to_string("scenarios/hash-table/bugs/first-answer-taken.json").unwrap();
-    let ran = splitbrain(&["run", &crate::file("former-ring", text.replace(r#""seed": 1"#, r#""seed": 2"#))]);
-    assert!(ran.code == 0 && ran.err.contains("all seeds place the keys in the same way"), "{}{}", ran.out, ran.err);
-}
-
-#[test]
-fn a_failure_with_slow_nodes_keeps_its_run() {
-    let ran = splitbrain(&["replay", "tests/compatibility/cb24a9e2/files/former/slow.json"]);
-    assert!(ran.out.contains("the run is the same") && ran.err.contains("rests afterwards"), "{}{}", ran.out, ran.err);
-}
-
-#[test]
 fn a_schedule_from_before_pipelining_still_plays() {
     let ran = splitbrain(&["run", "tests/compatibility/39550568/files/former/pipelining.json"]);
     assert!(ran.code == 0 && ran.err.contains("does not pipeline"), "{}{}", ran.out, ran.err);
-}
-
-/// The Raft of 39550568 repeats the round of a late `Confirm`, where the corrected one answers with 0.
-#[test]
-fn a_saved_run_repeats_a_corrected_mistake_only_with_a_planted_bug() {
-    let corrected_answers = |bugs: &[&str]| {
-        let crashes = "crash random every 200ms for 150ms";
-        let saved = serde_json::json!({
-            "source": "written by version 0.1.0 (39550568) with `splitbrain play`", "seed": 0,
-            "protocol": "raft", "nodes": 5, "config": { "reads": "read-index", "bugs": bugs },
-            "network": { "replay": { "chance": 0.2, "after": "500ms..1s" } },
-            "faults": ["crash leader at 1s for 3s", crashes, crashes], "run": { "for": "3s" },
-        });
-        let ran = splitbrain(&["trace", &file("old-confirmations", saved.to_string())]);
-        assert!(ran.err.contains("of an earlier release"), "{}", ran.err);
-        ran.out.lines().filter(|line| line.contains("Confirmed") && line.ends_with("round: 0 }")).count()
-    };
-
-    // Without `check_quorum`, this bug changes nothing else.
-    assert!(corrected_answers(&[]) > 0);
-    assert_eq!(corrected_answers(&["no-check-quorum"]), 0);
 }

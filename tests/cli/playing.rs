@@ -27,6 +27,7 @@ fn past(scenario: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_branch_of_every_protocol_keeps_its_past_and_repeats_from_its_file() {
     for entry in splitbrain::registry::built_in() {
         let served = Served::start(&[entry.name, "--set", "run.for=2s", "--plan", "default", "--seed", "5"]);
@@ -153,6 +154,7 @@ fn the_number_of_a_guest_does_not_disturb_a_schedule() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn what_if_takes_the_same_words() {
     for (scenario, words, shows) in [
         ("raft", "crash n1 at 3s", "n1    crashes"),

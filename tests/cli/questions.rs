@@ -309,7 +309,7 @@ fn a_picture_names_its_faults_and_its_load_however_long_its_command_is() {
     let long = "--vary workload.timeout=50ms,100ms,250ms,500ms,1s,2s --measure unavailable --measure availability";
     for (options, parts) in [(long, ["open load", "mean"]), ("--measure term-bumps", ["closed loop of 4", "mean"])] {
         ask("named", &[("s.json", scenario.clone())], &format!("s.json --seeds 0..2 {options}"));
-        let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/cli/question-named/output/charts/it.svg");
+        let path = crate::scratch::of_test().join("question-named/output/charts/it.svg");
         let picture = std::fs::read_to_string(path).unwrap();
         assert!(parts.iter().chain(&["faults: crash leader"]).all(|part| picture.contains(part)), "{picture}");
     }

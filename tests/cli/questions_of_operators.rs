@@ -62,7 +62,7 @@ fn an_eviction_moves_the_keys_of_the_crashed_node() {
 #[test]
 fn a_heat_map_shows_the_intervals_of_its_uncertain_fields() {
     let (_, ran) = ask("noisy-heat", &[], "raft --heat --vary nodes=3,5 --vary down=0,0.6");
-    let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/cli/question-noisy-heat/output/charts/it.svg");
+    let path = crate::scratch::of_test().join("question-noisy-heat/output/charts/it.svg");
     for text in [ran.out, std::fs::read_to_string(path).unwrap()] {
         assert_eq!(["(4–71 %)", "(1–67 %)", "100 %)"].map(|part| text.matches(part).count()), [1, 1, 0], "{text}");
     }

@@ -109,6 +109,7 @@ fn run_gives_the_sample_of_a_point() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_number_of_clients_changes_nothing() {
     for_each_case("clients", |case, here| {
         let with = |clients: u32| {
@@ -146,6 +147,7 @@ fn slow_down(value: &mut Value) {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn ten_times_all_times_give_ten_times_the_latency_and_the_same_share() {
     for_each_case("scale", |case, here| {
         let measures = "--measure availability --measure latency-p50";
@@ -160,6 +162,7 @@ fn ten_times_all_times_give_ten_times_the_latency_and_the_same_share() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn nothing_that_helps_lowers_the_availability() {
     for_each_case("monotone", |case, here| {
         let usual = availability(here, case, "");
@@ -177,6 +180,7 @@ fn nothing_that_helps_lowers_the_availability() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_availability_rises_with_the_deadline_also_below_the_timeout() {
     for_each_case("deadlines", |case, here| {
         let found = chart(here, &case.scenario(), "--measure availability --vary deadline=100ms,250ms,450ms,1s");
@@ -201,6 +205,7 @@ fn a_cluster_is_available_without_faults_and_not_without_a_quorum() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_point_does_not_depend_on_the_others() {
     for_each_case("alone", |case, here| {
         let with = |values: &str| {
@@ -213,6 +218,7 @@ fn a_point_does_not_depend_on_the_others() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn erasing_all_copies_loses_writes_in_every_run_and_every_run_counts() {
     for_each_case("erased", |case, here| {
         let mut scenario = Case { down: 500, ..case.clone() }.scenario();

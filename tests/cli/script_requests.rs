@@ -74,6 +74,7 @@ fn a_store_that_only_reads_after_a_crash_is_stalled() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_shrunk_stall_repeats_and_keeps_the_requests_that_a_repair_needs() {
     // A job that times out keeps its slot. The failure depends on the pauses of the clients.
     let queue = "nodes: 1, assumes: ['no-crashes'], start: () => ({ slots: 2, taken: [] }), requests: {
@@ -108,6 +109,7 @@ fn a_shrunk_stall_repeats_and_keeps_the_requests_that_a_repair_needs() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn requests_that_need_each_other_are_no_stall() {
     let refusing =
         "nodes: 1, start: () => ({ stage: 0 }), requests: Object.fromEntries(['c', 'b', 'a'].map((name, place) =>

@@ -40,6 +40,7 @@ pub fn fragment(content: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn each_script_is_short_and_passes_until_it_has_its_mistake() {
     for (name, mistake, check, bounds) in MISTAKES {
         let folder = with_script(name, name);
@@ -73,6 +74,7 @@ fn the_scripts_have_their_pinned_digests() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_saga_has_the_same_verdicts_in_rust_and_as_a_script() {
     let folder = with_script("twin", "saga");
     let out = folder.join("small.json").display().to_string();
@@ -109,6 +111,7 @@ fn the_saga_has_the_same_verdicts_in_rust_and_as_a_script() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn requests_give_an_actor_availability_and_nines() {
     let folder = with_script("measures", "saga");
     expect_in(&folder, "chart s.js --vary loss=0,0.6 --measure availability --seeds 0..2 --scale 1", 0, "s.csv");
@@ -173,6 +176,7 @@ fn a_scenario_names_a_script_its_roles_its_properties_and_its_settings() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_failure_file_carries_its_script_and_replay_tests_the_repair() {
     let (folder, (_, [right, wrong], check, _)) = (with_script("failure", "election"), MISTAKES[1]);
     let correct = read_to_string(folder.join("s.js")).unwrap();

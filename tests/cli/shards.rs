@@ -30,6 +30,7 @@ fn edit(path: &Path, change: impl FnOnce(String) -> String) {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_merged_sweep_is_that_of_one_machine() {
     let sweeps = [
         (MIXED.to_owned(), 1),
@@ -117,6 +118,7 @@ fn a_merged_chart_is_that_of_one_machine() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_hunt_depends_only_on_the_number_of_shards() {
     for options in ["--all", "--all --guide", "--no-shrink"] {
         let words = format!("hunt paxos --bug promise-not-persisted --seeds 0..240 --json {options}");

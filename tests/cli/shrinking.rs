@@ -1,10 +1,9 @@
 //! Tests `shrink`: its result is small, repeats the failure, and does not depend on the number of threads.
 
 use crate::{HAPPY_PATH, TWO_LEADERS, file, splitbrain};
-use std::path::Path;
 
 fn out(name: &str) -> String {
-    Path::new(env!("CARGO_TARGET_TMPDIR")).join(name).to_str().unwrap().to_owned()
+    crate::scratch::of_test().join(name).to_str().unwrap().to_owned()
 }
 
 #[test]
@@ -32,7 +31,7 @@ fn a_shrunk_run_is_a_schedule_that_fails_in_the_same_way() {
         assert_eq!((same.code, std::fs::read_to_string(&other).unwrap() == text), (0, true), "{jobs} threads");
     }
     // A schedule can be shrunk too, and there is nothing left to remove.
-    let small = splitbrain(&["shrink", &path]);
+    let small = splitbrain(&["shrink", &path, "--out", &other]);
     assert_eq!((small.code, small.value("now")), (0, "3 nodes, 8 steps"), "{}", small.out);
 }
 
@@ -161,7 +160,7 @@ fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
 #[test]
 fn a_lost_leadership_is_told_with_its_times() {
     let command = "shrink raft --seed 8 --swarm --only-plan lag-one --bug heartbeat-resets-no-timer";
-    let shrunk = splitbrain(&Vec::from_iter(command.split(' '))).out;
+    let shrunk = crate::charting::in_folder(&crate::folder("lost"), command).out;
     assert!(shrunk.contains("n1 led only from 584ms to 858ms"), "{shrunk}");
 
     let steps: Vec<&str> = shrunk.lines().filter(|line| line.contains("s  n")).map(|line| line[6..].trim()).collect();

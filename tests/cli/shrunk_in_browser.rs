@@ -3,13 +3,12 @@
 use crate::browser::{evaluate, page, splitbrain};
 use rayon::prelude::*;
 use std::panic::catch_unwind;
-use std::path::Path;
 
 /// A shrunk schedule has requests that no client begins.
 #[test]
 #[ignore = "needs Chromium"]
 fn the_page_of_a_shrunk_stale_read_has_its_operations() {
-    let shrunk = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stale-read.json");
+    let shrunk = crate::scratch::of_test().join("stale-read.json");
     splitbrain(&["shrink", "raft/bugs/reads-locally", "--out", shrunk.to_str().unwrap()]);
     assert!(!std::fs::read_to_string(&shrunk).unwrap().contains("begin c"));
 
@@ -21,9 +20,11 @@ fn the_page_of_a_shrunk_stale_read_has_its_operations() {
 /// Shrinks the failure of a planted bug, and steps through its page.
 fn step_through(protocol: &str, bug: &str) {
     let name = format!("shrunk-{protocol}-{bug}");
-    let shrunk = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.json"));
-    let mut hunt = crate::program();
-    hunt.args(["hunt", protocol, "--bug", bug, "--seeds", "0..3000", "-j1", "--out"]).arg(&shrunk).output().unwrap();
+    let shrunk = crate::scratch::of_test().join(format!("{name}.json"));
+    let (own, hunt) = (format!("{protocol}/bugs/{bug}"), ["hunt", protocol, "--bug", bug, "--seeds", "0..3000"]);
+    let is_missed = include_str!("../known-misses.txt").lines().any(|line| line == format!("{protocol} {bug}"));
+    let search = if is_missed { &["shrink", &own][..] } else { &hunt };
+    crate::program().args(search).args(["-j1", "--out"]).arg(&shrunk).output().unwrap();
     splitbrain(&["run", shrunk.to_str().unwrap()]);
 
     let found = evaluate(
@@ -52,7 +53,11 @@ fn the_page_of_every_shrunk_failure_opens_and_marks_its_mistake() {
 
     let bugs: Vec<(&str, &str)> = bugs.collect();
     assert!(bugs.len() > 120, "{bugs:?}");
-    let failed: Vec<_> =
-        bugs.par_iter().filter(|(protocol, bug)| catch_unwind(|| step_through(protocol, bug)).is_err()).collect();
+    let here = crate::scratch::of_test();
+    let fails = |(protocol, bug): &&(&str, &str)| {
+        crate::scratch::adopt(&here);
+        catch_unwind(|| step_through(protocol, bug)).is_err()
+    };
+    let failed: Vec<_> = bugs.par_iter().filter(fails).collect();
     assert!(failed.is_empty(), "{failed:?}");
 }

@@ -193,7 +193,7 @@ fn a_snapshot_that_changes_a_run_gets_a_warning_and_accuses_nobody() {
 #[test]
 #[ignore = "needs namespaces"]
 fn the_set_up_runs_once_for_all_settings_that_a_hunt_varies() {
-    let source = tempfile::NamedTempFile::new_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+    let source = tempfile::NamedTempFile::new_in(crate::scratch::of_test()).unwrap();
     let (setup, command) = (json!(["cp", source.path(), "copy"]), "sh -c 'echo ready; read nothing'");
     let config = json!({ "setup": setup, "command": command, "ready": { "log": "ready" } });
     let text = json!({ "protocol": "servers", "nodes": 1, "config": config, "run": { "for": "1s" } }).to_string();

@@ -7,7 +7,7 @@ use std::path::Path;
 
 #[test]
 fn a_run_becomes_one_page_without_links() {
-    let path = |name: &str| Path::new(env!("CARGO_TARGET_TMPDIR")).join(name).to_str().unwrap().to_owned();
+    let path = |name: &str| crate::scratch::of_test().join(name).to_str().unwrap().to_owned();
     let (one, other) = (path("one.html"), path("other.html"));
     let ran = splitbrain(&["view", TWO_LEADERS, "--out", &one]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{}", ran.out);
@@ -26,7 +26,7 @@ fn a_run_becomes_one_page_without_links() {
 
 #[test]
 fn a_page_that_cannot_be_written_is_an_error() {
-    let folder = env!("CARGO_TARGET_TMPDIR");
+    let folder = &crate::folder("page").display().to_string();
     let ran = splitbrain(&["view", TWO_LEADERS, "--out", folder]);
     assert_eq!(ran.code, 2);
     assert!(ran.err.contains(folder), "{}", ran.err);
@@ -49,7 +49,7 @@ fn a_trace_can_be_reduced_to_the_steps_that_explain_the_violation() {
 /// Two runs that do not differ have no first difference to open.
 #[test]
 fn only_different_runs_can_be_compared_and_only_one_history_fits_a_page() {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("none.html");
+    let path = crate::scratch::of_test().join("none.html");
     let out = path.to_str().unwrap();
     let ran = splitbrain(&["view", TWO_LEADERS, "--diff", "1", "--out", out]);
     assert!(ran.code == 2 && ran.err.contains("`1` changes nothing"), "{}", ran.err);

@@ -30,7 +30,7 @@ fn a_program_can_hunt_with_candidates_of_its_own() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_default_hunt_passes_and_leaves_nothing_untested() {
     // `SPLITBRAIN_HUNT_ONLY` selects the protocols whose name contains a text.
     let only = std::env::var("SPLITBRAIN_HUNT_ONLY").unwrap_or_default();

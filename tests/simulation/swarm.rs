@@ -59,6 +59,7 @@ fn a_swarm_rejects_values_that_never_fit() {
 
 /// Every feature must be valid on its own, or it would never be drawn.
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn every_feature_can_be_drawn() {
     for entry in built_in() {
         let features = (entry.features)();
@@ -81,7 +82,7 @@ fn every_feature_can_be_drawn() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn correct_protocols_survive_every_plan() {
     for entry in built_in() {
         let candidate = |plan: &str| {

@@ -1,6 +1,6 @@
 //! Checks what Cargo does not: the reasons for dependencies, and the imports within the command line.
 
-use super::{code, crates, root, source_of};
+use super::{code, crates, files, root, source_of};
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
@@ -111,5 +111,31 @@ fn cargo_test_runs_the_unit_tests_of_each_crate_once() {
     for folder in crates().iter().filter(|folder| !folder.ends_with("supervisor") && !folder.ends_with("web")) {
         let path = folder.strip_prefix(root()).unwrap().display();
         assert_ne!(defaults.contains(&format!("\"{path}\"")), units.contains(&format!("{path}/src/lib.rs")), "{path}");
+    }
+}
+
+/// An empty test program costs a compilation, and a wrong `false` would silently leave tests out.
+#[test]
+fn a_crate_builds_a_test_program_only_if_it_has_tests() {
+    let workspace = std::fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let defaults = workspace.split("default-members = [").nth(1).unwrap().split(']').next().unwrap();
+
+    for folder in crates().into_iter().chain([root().to_owned()]) {
+        let path = folder.strip_prefix(root()).unwrap().display().to_string();
+        let sources =
+            files(&format!("./{path}/src"), "rs").into_iter().map(|file| std::fs::read_to_string(file).unwrap());
+        let source: String = sources.collect();
+        let manifest = std::fs::read_to_string(folder.join("Cargo.toml")).unwrap();
+        let library = manifest.split("\n[lib]").nth(1).and_then(|rest| rest.split("\n[").next()).unwrap_or_default();
+
+        let fences =
+            source.lines().filter_map(|line| line.trim_start().strip_prefix("//")?.get(1..)?.strip_prefix(" ```"));
+        let has_examples = fences.step_by(2).any(|language| !["text", "json", "yaml", "sh"].contains(&language));
+        assert_eq!(library.contains("\ndoctest = false"), !has_examples, "{path}: examples in comments");
+        assert_eq!(library.contains("\ntest = false"), !source.contains("#[test]"), "{path}: unit tests");
+        assert!(
+            !has_examples || path.is_empty() || defaults.contains(&format!("\"{path}\"")),
+            "{path}: nothing runs them"
+        );
     }
 }

@@ -2,6 +2,7 @@
 
 mod dependencies;
 mod documents;
+mod released;
 mod stages;
 
 use splitbrain::registry::built_in;

@@ -74,3 +74,12 @@ fn our_workflows_and_the_emitted_one_use_supported_actions() {
     }
     assert_eq!(unused, []);
 }
+
+/// The exceptions keep a build or a screenshot for later, and the README's command does not run them.
+#[test]
+fn tests_of_the_command_line_get_their_folders_in_one_place() {
+    let knows_folder = |path: &std::path::PathBuf| std::fs::read_to_string(path).unwrap().contains("TARGET_TMPDIR");
+    let found = files("tests/cli", "rs").into_iter().filter(knows_folder);
+    let names: Vec<String> = found.map(|path| path.file_stem().unwrap().to_string_lossy().into_owned()).collect();
+    assert_eq!(names, ["assertions_of_servers", "browser", "play_in_browser", "scratch"]);
+}

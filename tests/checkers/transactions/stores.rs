@@ -263,6 +263,7 @@ fn lists_are_judged_exactly_as_by_all_orders() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn registers_are_judged_exactly_as_by_all_orders() {
     let mut counts: BTreeMap<&str, Count> = BTreeMap::new();
     for seed in 100_000..130_000 {
@@ -285,6 +286,7 @@ fn registers_are_judged_exactly_as_by_all_orders() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn weaker_models_are_judged_as_by_their_axioms() {
     let mut counts: BTreeMap<String, Count> = BTreeMap::new();
     for seed in 200_000..212_000_u64 {

@@ -265,6 +265,7 @@ fn count(counts: &mut [Count], row: &[Option<bool>]) {
 
 /// Checks 12,000 histories against 15 models, and again with a changed read if possible.
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn checkers_agree_with_the_definitions() {
     let counts = compare(1, 12_000);
     println!("{:<24}{:>8}{:>10}{:>8}{:>10}", "model", "holds", "violated", "broken", "repaired");

@@ -24,6 +24,7 @@ fn rows() -> impl Iterator<Item = (Vec<&'static str>, &'static str)> {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn each_phrase_has_its_meaning_which_reads_back() {
     let here = folder("phrases");
     for (faults, meaning) in rows().filter(|(_, meaning)| *meaning != "refused") {
@@ -40,6 +41,7 @@ fn each_phrase_has_its_meaning_which_reads_back() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn each_refusal_shows_lines_that_work() {
     let here = folder("refused-phrases");
     for (faults, _) in rows().filter(|(_, meaning)| *meaning == "refused") {

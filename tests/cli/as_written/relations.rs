@@ -75,6 +75,7 @@ fn an_override_equals_the_edited_file() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_varied_point_equals_its_override_and_the_edited_file() {
     for_seeds("vary", 12, |draws, here| {
         let scenario = draws.scenario();
@@ -110,6 +111,7 @@ fn a_sentence_equals_its_nested_form_and_its_line_in_the_report() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn no_word_vanishes() {
     for_seeds("words", 60, |draws, here| {
         let mut scenario = Scenario { faults: vec![draws.fault(0)], ..draws.scenario() }.with(Fault::sentence);
@@ -127,6 +129,7 @@ fn no_word_vanishes() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_later_fault_never_changes_the_run_before_it() {
     for_seeds("later", 60, |draws, here| {
         let mut scenario = draws.scenario();
@@ -151,6 +154,7 @@ fn a_later_fault_never_changes_the_run_before_it() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_later_change_of_members_or_disks_changes_nothing_for_clients_before_it() {
     for_seeds("later-members", 48, |draws, here| {
         // The hash table is missing: its administrator shifts the draws of its gossip.
@@ -187,6 +191,7 @@ const PROTOCOLS: [&str; 5] = ["paxos", "2pc", "raft", "hash-ring", "3pc"];
 const METRICS: [&str; 5] = ["messages", "throughput", "latency-p50", "availability", "violations"];
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_further_measure_changes_no_figure() {
     for_seeds("measure", 10, |draws, here| {
         let question = format!("{} --set duration=1s --vary loss=0.02", draws.one_of(&PROTOCOLS));

@@ -171,6 +171,7 @@ fn a_node_is_not_accused_of_what_its_schedule_chooses() {
 }
 
 #[test]
+#[ignore = "core: `.ci/run core` runs it"]
 fn time_that_does_not_advance_is_noticed() {
     let path = scenario("timers", TIMED);
     let ran = misbehaving(&["run", &path, "--set", "config.how=timer-for-ever"]);

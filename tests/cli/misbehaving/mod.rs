@@ -29,7 +29,7 @@ fn misbehaving(args: &[&str]) -> Ran {
 
 /// Writes a scenario with three nodes and the additional keys `more`, and returns its path.
 fn scenario(name: &str, more: &str) -> String {
-    let folder: PathBuf = Path::new(env!("CARGO_TARGET_TMPDIR")).join("misbehaving");
+    let folder: PathBuf = crate::scratch::of_test().join("misbehaving");
     std::fs::create_dir_all(&folder).unwrap();
     let path = folder.join(name).with_extension("json");
     let text = format!("{{ \"about\": \"x\", \"protocol\": \"misbehaving\", \"nodes\": 3, {more} }}\n");

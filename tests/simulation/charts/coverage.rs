@@ -48,7 +48,7 @@ fn misses(draw: Draw, runs: usize, statistic: Statistic, truth: f64) -> usize {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn intervals_of_times_have_their_coverage() {
     for (name, draw, mean, median) in TIMES {
         for runs in [30, 100] {

@@ -5,7 +5,7 @@ use splitbrain::experiment::{Expectation, Experiment, Law, findings};
 use splitbrain::registry::built_in;
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn formulas_agree_and_other_formulas_do_not() {
     for (name, seeds) in [
         ("commit-cost", "0..2"),

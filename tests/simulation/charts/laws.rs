@@ -21,7 +21,7 @@ fn seldom_lost(law: Law, holds: Expectation) -> Experiment {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn one_run_contradicts_exactly_and_never() {
     let cliff = Law::Cliff { place: 150.0, direction: None };
     let never = || Law::Constant { value: 0.0 };

@@ -83,7 +83,7 @@ fn the_schema_accepts_every_experiment_and_refuses_what_is_refused() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_chart_is_the_same_bytes_twice() {
     let one = experiment("tolerated-crashes", "0..2", |_| ());
     let (first, second) = (files(&one), files(&one));
@@ -105,7 +105,7 @@ fn a_timeline_shows_what_is_at_fault_and_who_leads() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_cliff_is_at_the_majority_and_a_wrong_law_fails() {
     let kept = |findings: &[Finding]| findings.iter().map(|finding| finding.kept).collect::<Vec<_>>();
     let right = findings(&experiment("tolerated-crashes", "0..3", |_| ()));
@@ -116,7 +116,7 @@ fn the_cliff_is_at_the_majority_and_a_wrong_law_fails() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn the_binomial_law_lies_within_the_intervals_and_another_does_not() {
     let right = findings(&experiment("availability", "0..150", |_| ()));
     assert!(right.iter().all(|finding| finding.kept), "{right:?}");
@@ -126,7 +126,7 @@ fn the_binomial_law_lies_within_the_intervals_and_another_does_not() {
 
 /// The toy protocol needs exactly one head, Paxos needs at least one.
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_leader_by_coin_toss_is_as_rare_as_the_law_says() {
     let few = |file: &mut ExperimentFile| {
         let nodes = file.x.as_mut().expect("it has an axis");
@@ -145,7 +145,7 @@ fn a_leader_by_coin_toss_is_as_rare_as_the_law_says() {
 
 /// A primary that answers early loses everything since its backups heard from it. The others lose nothing.
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_failover_loses_what_was_answered_early() {
     let kept = |one: &Experiment| findings(one).iter().map(|finding| finding.kept).collect::<Vec<_>>();
     assert_eq!(kept(&experiment("replication-lag", "0..30", |_| ())), [true, true]);
@@ -167,7 +167,7 @@ fn clients_wait_until_the_view_service_misses_the_primary() {
 /// The renewals of a lock are spread evenly over the pauses, so the share of expired locks rises in a straight line.
 /// This needs pauses after which a node sees its timers in the right order.
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_lock_without_fencing_does_not_survive_a_pause() {
     let right = experiment("pause-and-lock", "0..40", |_| ());
     let found = measured(&right);
@@ -179,7 +179,7 @@ fn a_lock_without_fencing_does_not_survive_a_pause() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn other_locks_are_as_their_laws_say() {
     // A single clock does harm in only one run of fourteen.
     for (name, seeds) in [("lock-hand-off", "0..20"), ("clock-jump-and-redlock", "0..60")] {
@@ -315,7 +315,7 @@ fn only(file: &mut ExperimentFile, series: &str) {
 
 /// Computes the law independently, as in textbooks: n members with v points each, and k keys.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn load_on_a_ring_is_as_uneven_as_its_points() {
     let ring = |change: fn(&mut ExperimentFile)| {
         experiment("load-imbalance", "0..40", |file| {
@@ -333,7 +333,7 @@ fn load_on_a_ring_is_as_uneven_as_its_points() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn placements_without_points_are_even_and_the_ring_of_tutorials_is_not() {
     for (series, right) in [("rendezvous", true), ("jump", true), ("modulo", true), ("ring as in tutorials", false)] {
         let one = experiment("load-imbalance", "0..30", |file| only(file, series));
@@ -346,7 +346,7 @@ fn placements_without_points_are_even_and_the_ring_of_tutorials_is_not() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_newcomer_takes_its_share_and_modulo_moves_the_rest_too() {
     // A law that must agree needs 30 runs that measure something.
     for (series, seeds) in [("ring", "0..60"), ("rendezvous", "0..60"), ("jump", "0..5")] {
@@ -364,7 +364,7 @@ fn a_newcomer_takes_its_share_and_modulo_moves_the_rest_too() {
 
 /// To save time, this test uses only one point.
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn reads_miss_writes_as_often_as_copies_drawn_at_random() {
     let small = |file: &mut ExperimentFile| {
         file.x.as_mut().expect("it has an axis").values = vec![2.into()];

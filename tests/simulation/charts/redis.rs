@@ -4,7 +4,7 @@ use super::{experiment, findings, measured};
 use splitbrain::experiment::{Direction, Experiment, Law, drawn};
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn a_partition_loses_what_the_old_master_has_accepted() {
     let kept = |one: &Experiment| findings(one).iter().map(|finding| finding.kept).collect::<Vec<_>>();
     assert_eq!(kept(&experiment("partition-length", "0..30", |_| ())), [true, true]);
@@ -25,7 +25,7 @@ fn one_more_replica_must_confirm_than_crashes() {
 }
 
 #[test]
-#[ignore = "slow: `.ci/run slow` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn clients_wait_until_the_sentinels_miss_the_master() {
     assert!(findings(&experiment("sentinel-failover", "0..20", |_| ()))[0].kept);
     let wrong = experiment("sentinel-failover", "0..20", |file| file.laws[0].law = Law::Proportional { factor: 1.5 });

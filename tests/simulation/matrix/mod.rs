@@ -134,7 +134,7 @@ fn features_are_combined_in_pairs_and_all_together() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "core: `.ci/run core` runs it"]
 fn nothing_is_accused_and_nothing_is_vacuous() {
     let (seeds, entries) = (seeds(), built_in());
     let only = std::env::var("SPLITBRAIN_MATRIX_ONLY").unwrap_or_default();
