@@ -23,8 +23,17 @@ tests() {
     grep --quiet '^test result: ok. [1-9]' "$work/tests" || fail "no test was selected"
 }
 
-# Prints the names of the tests that are ignored as slow.
-slow_tests() { grep --recursive -A1 '#\[ignore = "slow' tests | grep --only-matching --perl-regexp 'fn \K\w+'; }
+# Runs the ignored tests with exactly these names, after the options of Cargo and `--`. Each must exist.
+named_tests() {
+    local options=()
+    while [[ "$1" != -- ]]; do options+=("$1") && shift; done
+    shift
+    tests "${options[@]}" -- --ignored --exact "$@"
+    grep --quiet "^test result: ok. $# passed" "$work/tests" || fail "expected $# tests"
+}
+
+# Prints the names of the tests whose reason for `#[ignore]` begins with the name of this stage.
+tests_of() { grep --recursive -A1 "#\[ignore = \"$1" tests | grep --only-matching --perl-regexp 'fn \K\w+'; }
 
 # Provides the languages of the programs in adapters/maelstrom/tests.
 needs_languages() {

@@ -20,10 +20,8 @@ jobs:
       matrix:
         # The stages of one job share a build.
         stages:
-          - lint features scripts install
-          - test slow verdicts servers pages clusters
-          - clean compatibility libraries programs disks instructions packages
-          - wasm site platforms
+          - lint scripts
+          - test compatibility core smoke
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/prepare
@@ -62,6 +60,9 @@ jobs:
       fail-fast: false
       matrix:
         stages:
+          - features install wasm site platforms
+          - slow verdicts servers pages clusters
+          - clean libraries programs disks instructions packages
           - campaigns mistakes openraft
           - networks
           - debian release

@@ -2,6 +2,8 @@
 
 usage, as root: compare.py PROGRAM FOLDER [known | first-test-set | test-set | predictions]
 
+It fails for a new miss, and for a known one that has grown.
+
 FOLDER keeps every trial, so a second call measures only what is missing. `predictions` prints those for the test set.
 """
 
@@ -14,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import predict
-from conditions import FIRST_TEST_SET, KNOWN, TEST_SET, name
+from conditions import FIRST_TEST_SET, KNOWN, KNOWN_MISSES, TEST_SET, name
 
 # A trial mostly waits, so several can share the processors. The calm time before each shows what that costs.
 TRIALS_AT_ONCE = 4
@@ -62,16 +64,27 @@ def predictions(program, condition, as_server):
 
 
 def misses(real, predicted, noise, points):
-    """Returns the figures that are too far apart. A latency can only be known to lie between the noise and 1 s."""
+    """Returns the figures that are too far apart, each with its distance. A latency can only be known to lie between
+    the noise and 1 s."""
     if "outage" in real:
-        return ["outage"] if abs(predicted["outage"] / real["outage"] - 1) > 0.25 else []
+        distance = abs(predicted["outage"] / real["outage"] - 1)
+        return {"outage": distance} if distance > 0.25 else {}
 
     def ratio(key):
         low, high = sorted(min(max(side[key], noise), 1) for side in [real, predicted])
         return high / low
 
-    far = ["served"] if abs(real["served"] - predicted["served"]) > points / 100 else []
-    return far + [key for key in ["p50", "p90"] if points <= 10 and ratio(key) > 2]
+    distance = 100 * abs(real["served"] - predicted["served"])
+    far = {"served": distance} if distance > points else {}
+    return far | {key: ratio(key) for key in ["p50", "p90"] if points <= 10 and ratio(key) > 2}
+
+
+def is_worse(key, distance, recorded, points, error):
+    """Returns whether a miss is new or has grown. The real figures vary, so a share gets two of its standard errors,
+    and the factor of a known latency a quarter."""
+    if key == "served":
+        return distance > (recorded or points) + 2 * error
+    return recorded is None or distance > 1.25 * recorded
 
 
 def in_words(figures):
@@ -84,11 +97,11 @@ def in_words(figures):
 
 
 def compare(program, folder, conditions, points):
-    """Prints a line for each prediction, and returns the number of those that miss."""
+    """Prints a line for each prediction, and returns the number of figures that have become worse."""
     with ThreadPoolExecutor(TRIALS_AT_ONCE) as pool:
         pending = [[pool.submit(trial, it, turn, folder) for turn in range(trials_of(it))] for it in conditions]
 
-    missed = 0
+    worse = 0
     for condition, trials in zip(conditions, ([one.result() for one in some] for some in pending)):
         real, noise = figures(trials), percentile([latency for trial in trials for latency in trial["calm"]], 0.99)
         spread = [figures([trial]).get("served", trial.get("outage")) for trial in trials]
@@ -98,8 +111,13 @@ def compare(program, folder, conditions, points):
         for model, predicted in predictions(program, condition, as_server=conditions is KNOWN).items():
             far = misses(real, predicted, noise, points)
             print(f"    {model} {in_words(predicted)}{'; MISSES ' if far else ''}{', '.join(far)}", flush=True)
-            missed += bool(far)
-    return missed
+            error = 100 * statistics.stdev(spread) / math.sqrt(len(spread))
+            for key, distance in far.items():
+                recorded = KNOWN_MISSES.get((name(condition), model, key))
+                if is_worse(key, distance, recorded, points, error):
+                    print(f"    WORSE: {key} is at {distance:.2f}; the record is {recorded or 'no miss'}", flush=True)
+                    worse += 1
+    return worse
 
 
 def main(program, folder, which):
@@ -107,9 +125,9 @@ def main(program, folder, which):
     if which == "known":
         return compare(program, Path(folder), KNOWN, points=10) > 0
     if which == "first-test-set":
-        return compare(program, Path(folder), FIRST_TEST_SET, points=15) > 1
+        return compare(program, Path(folder), FIRST_TEST_SET, points=15) > 0
     if which == "test-set":
-        return compare(program, Path(folder), TEST_SET, points=15) > 1
+        return compare(program, Path(folder), TEST_SET, points=15) > 0
 
     for condition in TEST_SET:
         print(f"{name(condition)}: {in_words(predictions(program, condition, as_server=False)['preset'])}")

@@ -38,3 +38,12 @@ TEST_SET = [
     condition("nats", loss=30),
     condition("nats", loss=25, rate=50, members=5),
 ]
+
+# The predictions that miss their target, with the figure that docs/real-networks.md records: the distance of the share
+# in percentage points, or the factor between the latencies.
+KNOWN_MISSES = {
+    ("etcd loss=5", "server", "p90"): 77 / 38,
+    ("etcd members=5 loss=20", "preset", "served"): 56 - 37,
+    ("nats loss=30", "preset", "served"): 58 - 42,
+    ("nats members=5 rate=50 loss=25", "preset", "served"): 71 - 52,
+}
