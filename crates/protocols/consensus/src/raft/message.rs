@@ -113,24 +113,6 @@ pub enum Message {
 }
 
 impl Message {
-    /// Returns the entries of an `AppendEntries`, and an empty slice for all other messages.
-    pub fn entries(&self) -> &[Entry] {
-        match self {
-            Message::AppendEntries { entries, .. } => entries,
-            Message::RequestVote { .. }
-            | Message::Vote { .. }
-            | Message::AppendResponse { .. }
-            | Message::Conflict { .. }
-            | Message::InstallSnapshot { .. }
-            | Message::PreVote { .. }
-            | Message::PreVoteResponse { .. }
-            | Message::TimeoutNow { .. }
-            | Message::RequestVoteNow { .. }
-            | Message::Confirm { .. }
-            | Message::Confirmed { .. } => &[],
-        }
-    }
-
     /// Returns the sender's term, which every message contains (5.1).
     pub fn term(&self) -> Term {
         match self {
