@@ -97,6 +97,13 @@ fn a_failure_file_with_its_run_gets_no_warning() {
 }
 
 #[test]
+fn an_exported_run_says_that_its_violation_was_a_mistake_of_ours() {
+    let ran = splitbrain(&["run", "tests/cli/stored_runs/stale-read.json"]);
+    assert!(ran.code == 0 && ran.err.contains("needs `raft` of an earlier release"), "{}{}", ran.out, ran.err);
+    assert!(ran.err.contains("that mistake is corrected"), "{}", ran.err);
+}
+
+#[test]
 fn replay_searches_for_the_failure_of_an_old_branch() {
     let mut branch = branch_without_its_failure();
     assert_eq!(splitbrain(&["replay", &file("own", branch.to_string())]).code, 0);

@@ -77,31 +77,36 @@ impl Prepared {
         self.judged(self.play_strictly(lines, false, self.blueprint_of(former))).summary.ending
     }
 
-    /// Says that the verdict is not about the current protocol, or that only a former one has the expected violation.
+    /// Says that the verdict is not about the current protocol, or that only a former one has a violation.
     pub(crate) fn warning_of_migration(&self) -> Option<String> {
         let (origin, protocol) = (&self.scenario.origin, &self.scenario.file.protocol);
-        let release = |former: FormerBehaviour| {
-            let remark = if former.is_mistake { "; that mistake is corrected" } else { "" };
+        let release = |former: FormerBehaviour, is_mistake: bool| {
+            let remark = if is_mistake { "; that mistake is corrected" } else { "" };
             format!("`{protocol}` of an earlier release, in which {}{remark}", former.difference)
         };
 
-        if let Some(needed) = self.needed_behaviour() {
-            return Some(format!("{origin}: the violation of this schedule needs {}", release(needed)));
+        if let Some((needed, is_ours)) = self.needed_behaviour() {
+            let release = release(needed, needed.is_mistake || is_ours);
+            return Some(format!("{origin}: the violation of this schedule needs {release}"));
         }
-        Some(format!("{origin}: this schedule plays with {}", release(self.former?)))
+        let former = self.former?;
+        Some(format!("{origin}: this schedule plays with {}", release(former, former.is_mistake)))
     }
 
-    /// Finds a former behaviour with the expected violation, if the schedule plays without it.
-    fn needed_behaviour(&self) -> Option<FormerBehaviour> {
-        let expected = self.scenario.file.expect.violates.as_deref()?;
-        if self.schedule.is_none() || !self.kind().has_former_behaviours {
-            return None;
-        }
+    /// Finds a former behaviour with a violation, if the schedule plays without one. Also tells whether the violation
+    /// occurs without planted bugs.
+    fn needed_behaviour(&self) -> Option<(FormerBehaviour, bool)> {
+        let lines = self.schedule.as_deref().filter(|_| self.kind().has_former_behaviours)?;
         if self.ending_with(self.former) != Ending::Completed {
             return None;
         }
-        self.former_behaviours().find(|former| {
-            matches!(self.ending_with(Some(*former)), Ending::Violated(violation) if violation.invariant == expected)
+
+        // An exported run expects nothing, although it may have had a violation.
+        let expected = self.scenario.file.expect.violates.as_deref();
+        self.former_behaviours().find_map(|former| {
+            let summary = self.judged(self.play_strictly(lines, false, self.blueprint_of(Some(former)))).summary;
+            let Ending::Violated(violation) = &summary.ending else { return None };
+            expected.is_none_or(|check| violation.invariant == check).then_some((former, summary.bugs.is_empty()))
         })
     }
 }
