@@ -3,6 +3,8 @@
 use crate::{Ran, file, splitbrain};
 use serde_json::{Value, json};
 
+const DEAF: &str = "loss 100% from n1 to n5 at 990ms";
+
 /// n1 leads from the start.
 fn scenario(protocol: &str, mut faults: Vec<Value>, config: Value) -> String {
     faults.insert(0, json!("timeout n1 at 1ms"));
@@ -47,8 +49,12 @@ fn each_transfer_to_a_follower_succeeds_with_every_kind_of_read() {
 fn the_story_says_why_a_transfer_fails() {
     let order = "transfer leadership to n5 at 1s";
     for (faults, voters, code, told) in [
-        (&["crash n5 at 900ms", order][..], 5, 0, "from n1 to n5 fails: n5 does not lead within 300ms"),
-        (&["isolate n5 at 900ms", order, "timeout n2 at 1100ms"], 5, 0, "fails: n2 wins the next election"),
+        (&["crash n5 at 900ms", order][..], 5, 0, "from n1 to n5 fails: n5 is down"),
+        (&["pause n5 at 900ms", order], 5, 0, "fails: n5 is paused"),
+        (&["isolate n1 at 990ms", order, "timeout n5 at 1050ms"], 5, 0, "fails: n1 cannot reach n5"),
+        (&[DEAF, order, "timeout n2 at 1050ms"], 5, 0, "fails: n2 wins the next election"),
+        (&["loss 100% on n1 at 990ms", order, "timeout n5 at 1050ms"], 5, 0, "n5 wins only an election of its own"),
+        (&[order, "transfer leadership to n2 at 1s"], 5, 0, "fails: the next transfer replaces it"),
         (&["pause n1 at 990ms for 50ms", order], 5, 5, "to n5 fails: the leader n1 is paused"),
         (&[order], 3, 5, "to n5 fails: it is not a voter"),
         (&["transfer leadership to n1 at 1s"], 5, 5, "n1 already leads"),
@@ -56,6 +62,13 @@ fn the_story_says_why_a_transfer_fails() {
         let ran = run(faults, json!({ "voters": Vec::from_iter((1..=voters).map(|node| format!("n{node}"))) }));
         assert!(ran.code == code && ran.out.contains(told), "{faults:?}: {}", ran.out);
     }
+}
+
+#[test]
+fn a_late_transfer_is_no_failure() {
+    let faults = vec![json!("crash n5 at 500ms for 1s"), json!("transfer leadership to n5 at 1s")];
+    let ran = splitbrain(&["run", &scenario("raft", faults, json!({})), "--bug", "transfer-never-given-up"]);
+    assert!(ran.out.contains("n1 transfers its leadership to n5, which leads only from 1."), "{}", ran.out);
 }
 
 #[test]
@@ -71,7 +84,9 @@ fn a_transfer_plays_from_its_schedule() {
     let path = scenario("raft", vec![json!("transfer leadership to n2 at 100ms")], json!({}));
     let digest = splitbrain(&["run", &path]).value("digest").to_owned();
     let schedule = splitbrain(&["trace", &path, "--format", "schedule"]).out;
-    assert_eq!(splitbrain(&["run", &file("schedule", &schedule)]).value("digest"), digest);
+    let played = splitbrain(&["run", &file("schedule", &schedule)]);
+    assert_eq!(played.value("digest"), digest);
+    assert!(played.out.contains("n1 transfers its leadership to n2"), "{}", played.out);
 
     let unknown =
         splitbrain(&["run", &file("unknown", schedule.replace("order n1 transfer to n2", "order n1 transfer to n9"))]);
@@ -84,6 +99,7 @@ fn an_impossible_transfer_is_an_error_without_a_guess() {
         ("multi-paxos", "transfer leadership to n2 at 1s", "`multi-paxos` cannot transfer its leadership"),
         ("cp-store", "transfer leadership to n2 at 1s", "`cp-store` cannot transfer its leadership"),
         ("raft", "transfer leadership from n1 to n2 at 1s", "found `from`, expected `to`"),
+        ("raft", "hand over leadership to n2 at 1s", "the form `transfer leadership to NODE"),
         ("raft", "transfer leadership n2 at 1s", "found `n2`, expected `to`"),
         ("raft", "transfer leadership to n2,n3 at 1s", "expected the one node"),
         ("raft", "transfer leadership to leader at 1s", "expected the one node"),

@@ -41,6 +41,10 @@ impl Cluster {
     }
 
     pub fn narrate_leadership(&mut self, node: NodeId, meaning: &Meaning) {
+        let (step, sender) = self.last_delivery;
+        if let Some(Leadership::Ends(term)) = meaning.leads.filter(|_| step == self.steps) {
+            self.narrate(|chronicle, _| chronicle.enters_term_at_message(node, term, sender));
+        }
         self.narrate(|chronicle, now| match (meaning.leads, meaning.leads_group) {
             (Some(change), _) => chronicle.leadership(now, node, None, change),
             (None, Some((group, change))) => chronicle.leadership(now, node, Some(group), change),

@@ -64,6 +64,8 @@ pub(crate) struct Cluster {
     pub steps: u64,
     /// The node of the current step. Together with `running`, it determines who is responsible for a panic.
     pub actor: NodeId,
+    /// The latest step that has delivered a message, and its sender.
+    pub last_delivery: (u64, NodeId),
     pub running: Running,
     pub records_lost: RecordsLost,
     /// Whether the running node has read its clock.
@@ -107,6 +109,7 @@ impl Cluster {
             now: Nanos::ZERO,
             steps: 0,
             actor: NodeId::new(0),
+            last_delivery: (0, NodeId::new(0)),
             running: Running::Engine,
             records_lost: RecordsLost::default(),
             clock_read: Cell::new(false),
@@ -178,6 +181,7 @@ impl Cluster {
     pub fn begin_delivery(&mut self, &Envelope { from, to: id, number, .. }: &Envelope) {
         self.steps = self.steps.wrapping_add(1);
         self.actor = id;
+        self.last_delivery = (self.steps, from);
         // Messages store the kind of step in the top four bits. Other steps leave these bits empty, so the two
         // encodings cannot collide.
         let ends = (from.index() as u64) << 14 | id.index() as u64;

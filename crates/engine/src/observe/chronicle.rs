@@ -1,9 +1,12 @@
 //! Notes the faults and the leaders of a run for its [`Story`].
 
+mod transfers;
+
 use crate::observe::story::{Disruption, Story};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
+use transfers::Transfer;
 
 #[derive(Default)]
 pub(crate) struct Chronicle {
@@ -44,14 +47,6 @@ struct Term {
     number: u64,
     /// The moment at which another node began to lead, if this one did not notice.
     replaced: Option<Moment>,
-}
-
-struct Transfer {
-    ordered: Moment,
-    leader: NodeId,
-    successor: NodeId,
-    /// The time after which it has failed.
-    timeout: Nanos,
 }
 
 struct Period<T> {
@@ -157,10 +152,6 @@ impl Chronicle {
         self.others.all.push(Period { what: Injected { occurrence: usize::MAX, text }, from: now, until: Some(now) });
     }
 
-    pub fn transfer_begins(&mut self, ordered: Moment, leader: NodeId, successor: NodeId, timeout: Nanos) {
-        self.transfers.push(Transfer { ordered, leader, successor, timeout });
-    }
-
     pub fn leadership(&mut self, now: Moment, node: NodeId, group: Option<u32>, change: Leadership) {
         self.terms.end(now, |term| term.leader == node && term.group == group);
         let (Leadership::Begins(term) | Leadership::Ends(term)) = change;
@@ -181,7 +172,7 @@ impl Chronicle {
         let mut faults: Vec<Sentence> = self.crashes.simultaneous().map(tell_crashes).collect();
         faults.extend(self.cuts.simultaneous().map(tell_cuts));
         faults.extend(self.others.all.iter().map(|period| period.lasting(&period.what.text)));
-        faults.extend(self.transfers.iter().map(|transfer| self.tell_transfer(transfer, now)));
+        faults.extend(self.tell_transfers(now));
         faults.extend_from_slice(&self.changed_messages);
 
         let has_groups = self.terms.all.iter().any(|term| term.what.group > Some(0));
@@ -190,22 +181,6 @@ impl Chronicle {
         let faults_end = self.crashes.last_end(now).max(self.cuts.last_end(now)).max(self.others.last_end(now));
         let disruption = self.disruption().filter(|_| !has_groups);
         Story { faults, leaders, faults_end, end: now, disruption, ..Story::default() }
-    }
-
-    fn tell_transfer(&self, &Transfer { ordered, leader, successor, timeout }: &Transfer, now: Nanos) -> Sentence {
-        let deadline = ordered.time + timeout;
-        let next = self.terms.all.iter().find(|term| term.from.step > ordered.step && term.from.time <= deadline);
-        let fails = |why: String| format!("the transfer of leadership from {leader} to {successor} fails: {why}");
-
-        let text = match next.map(|term| term.what.leader) {
-            Some(winner) if winner == successor => format!("{leader} transfers its leadership to {successor}"),
-            Some(winner) => fails(format!("{winner} wins the next election")),
-            None if now >= deadline => fails(format!("{successor} does not lead within {timeout}")),
-            None => {
-                format!("{leader} begins to transfer its leadership to {successor}, and the run ends before the result")
-            }
-        };
-        Sentence::event(ordered, text)
     }
 
     fn disruption(&self) -> Option<Disruption> {

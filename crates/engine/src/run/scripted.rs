@@ -377,14 +377,11 @@ impl ScriptedRun {
         self.up(node)?;
         if let Order::Transfer(successor) = order {
             successor.in_cluster(self.cluster.nodes())?;
+            self.cluster.narrate(|chronicle, now| chronicle.transfer_begins(now, node, successor, None));
         }
         let timer = self.nodes.timer_for(node, external::Event::Order(order), &mut self.transport);
-        self.nodes.fire(
-            node,
-            timer.ok_or("this protocol does not take that order")?,
-            &mut self.cluster,
-            &mut self.transport,
-        );
+        let timer = timer.ok_or("this protocol does not take that order")?;
+        self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
         Ok(())
     }
 

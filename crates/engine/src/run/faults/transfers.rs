@@ -21,8 +21,10 @@ pub fn transfer(world: &mut World, by: usize, successor: NodeId) {
         return fail(world, successor, "it is not a voter");
     }
 
-    // The story takes the result from the elections, and not from the leader.
-    world.cluster.narrate(|chronicle, now| chronicle.transfer_begins(now, leader, successor, timeout));
+    world.cluster.narrate(|chronicle, now| chronicle.transfer_begins(now, leader, successor, Some(timeout)));
+    if world.transport.active_faults.paused(successor).is_some() {
+        world.cluster.narrate(|chronicle, _| chronicle.successor_is_paused());
+    }
     if world.notify(leader, Event::Order(Order::Transfer(successor))) {
         world.transport.effective.push(by);
     }

@@ -49,7 +49,7 @@ pub(crate) fn lines(
     let clues = Clues::of(written, names, size);
     // The first node of such a line may be the old leader, so a guess could reverse the transfer.
     if clues.verb == "transfer" {
-        return String::new();
+        return "; a transfer has the form `transfer leadership to NODE at TIME`".to_owned();
     }
 
     // Each attempt keeps less of what the user wrote.

@@ -12,8 +12,9 @@ use splitbrain_engine::faults::declared::Party;
 const NODES_MAX: usize = 20;
 
 /// Words that are no verbs here, and the verb that is nearest to them. The first row that fits wins.
-const HINTS: [(&[&str], &str); 11] = [
+const HINTS: [(&[&str], &str); 12] = [
     (&["wipe", "erase", "amnesia", "format", "empty", "wiped", "data", "lose_disk", "wipe_disk"], "wipe"),
+    (&["leadership", "handover", "move", "promote"], "transfer"),
     (&["disk", "fsync"], "disk-slow"),
     (&["clock", "time-skew"], "clock"),
     (&["fail", "fails", "die", "dies", "down", "shutdown", "terminate", "power"], "crash"),
