@@ -97,12 +97,14 @@ impl Prepared {
     /// occurs without planted bugs.
     fn needed_behaviour(&self) -> Option<(FormerBehaviour, bool)> {
         let lines = self.schedule.as_deref().filter(|_| self.kind().has_former_behaviours)?;
-        if self.ending_with(self.former) != Ending::Completed {
+
+        // An exported run expects nothing, although it may have had a violation. A schedule by hand has stored no run.
+        let expected = self.scenario.file.expect.violates.as_deref();
+        let may_have_violated = expected.is_some() || self.scenario.file.written_by().is_some();
+        if !may_have_violated || self.ending_with(self.former) != Ending::Completed {
             return None;
         }
 
-        // An exported run expects nothing, although it may have had a violation.
-        let expected = self.scenario.file.expect.violates.as_deref();
         self.former_behaviours().find_map(|former| {
             let summary = self.judged(self.play_strictly(lines, false, self.blueprint_of(Some(former)))).summary;
             let Ending::Violated(violation) = &summary.ending else { return None };
