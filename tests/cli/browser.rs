@@ -132,6 +132,8 @@ fn keys_clicks_and_searches_lead_to_steps() {
         press("ArrowLeft");
         result.left = step();
         result.before = leaders();
+        ["ArrowLeft", "ArrowRight"].forEach(press);
+        result.right = step();
         press("v");
         result.back = step();
         document.getElementById("search").value = "n1 crashes";
@@ -159,6 +161,7 @@ fn keys_clicks_and_searches_lead_to_steps() {
     is("start", "#step=263");
     is("evidence", "election-safety: two leaders in t7: n3 and n2");
     is("left", "#step=262");
+    is("right", "#step=262");
     is("back", "#step=263");
     is("crash", "n1 crashes");
     is("clicked", "#step=263");
