@@ -65,6 +65,15 @@ fn the_story_says_why_a_transfer_fails() {
 }
 
 #[test]
+fn a_transfer_whose_orders_are_lost_counts_once_and_is_given_up() {
+    let lost = json!({ "loss": "100%", "at": "900ms", "messages": ["TimeoutNow"] });
+    let file = scenario("raft", vec![lost, json!("transfer leadership to n5 at 1s")], json!({}));
+    let ran = splitbrain(&["run", &file, "--set", "expect.unavailable-at-most=200ms", "--verbose"]);
+    assert!(ran.code == 0 && ran.out.contains("HandedOver 1"), "{}{}", ran.out, ran.err);
+    assert_eq!(splitbrain(&["run", &file, "--set", r#"expect.reaches=["HandedOver x2"]"#]).code, 5);
+}
+
+#[test]
 fn a_late_transfer_is_no_failure() {
     let faults = vec![json!("crash n5 at 500ms for 1s"), json!("transfer leadership to n5 at 1s")];
     let ran = splitbrain(&["run", &scenario("raft", faults, json!({})), "--bug", "transfer-never-given-up"]);

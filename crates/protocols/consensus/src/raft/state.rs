@@ -70,6 +70,8 @@ pub struct Extras {
     pub wanted: Option<NodeSet>,
     /// The node that will take over the leadership.
     pub successor: Option<NodeId>,
+    /// Whether the successor has been sent a `TimeoutNow`.
+    pub is_successor_told: bool,
 }
 
 /// What a leader knows about the log of a node.

@@ -40,7 +40,7 @@ impl Raft {
         }
         let Role::Leader { extras, .. } = &mut self.role else { return };
 
-        extras.successor = Some(successor);
+        (extras.successor, extras.is_successor_told) = (Some(successor), false);
         cx.set_timer(Timer::Transfer, cx.config().election_timeout.min);
         self.hand_over_if_ready(cx);
     }
@@ -55,8 +55,14 @@ impl Raft {
         if progress[successor.index()].matched != cx.stable().last_index() {
             return;
         }
-        cx.fact(LogFact::HandedOver { term: cx.stable().term });
-        cx.send(successor, Message::TimeoutNow { term: cx.stable().term });
+        let term = cx.stable().term;
+
+        // The first message may be lost. Repeating it does not prolong the transfer, or it would never be given up.
+        if std::mem::replace(&mut extras.is_successor_told, true) {
+            return cx.send(successor, Message::TimeoutNow { term });
+        }
+        cx.fact(LogFact::HandedOver { term });
+        cx.send(successor, Message::TimeoutNow { term });
 
         // The successor needs time for its election. A new entry would make its log outdated.
         cx.set_timer(Timer::Transfer, cx.config().election_timeout.min);
