@@ -79,6 +79,8 @@ pub struct Observations {
     pub obstacle: Option<Obstacle>,
     /// Whether a driver or the cluster has started from a snapshot.
     pub has_used_snapshot: bool,
+    /// Whether a schedule of servers needed the machines of cb24a9e2.
+    pub has_former_machines: bool,
     /// Why no snapshot can replace a start, if this run is the first to learn that.
     pub cold_starts: Vec<String>,
     /// What programs have read although it is not simulated.

@@ -93,6 +93,7 @@ impl Prepared {
         let mut run = self.with_limits(self.judged(outcome));
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
+        run.observations.has_former_machines = has_former_machines;
         run.observations.cold_starts = monitor.cold_starts.take();
         run.observations.obstacle = monitor.obstacle.take();
         run.observations.host_inputs = monitor.host_inputs.take();

@@ -13,7 +13,7 @@ use crate::shared::open::{Opened, no_seed_for_a_schedule, open};
 use crate::shared::output::{Failure, print, print_data, print_report, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::stored_run::warn_of_other_run;
+use crate::shared::stored_run::{warn_of_former_machines, warn_of_other_run};
 use crate::shared::write::{NewFile, write_files};
 use losses::count_losses;
 use reasons::add_reasons;
@@ -71,6 +71,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let Opened { scenario, ready, .. } = opened.drawn(seed);
     let is_whole = !interrupt::is_set();
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
+    warn_of_former_machines(&scenario, &finished);
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }

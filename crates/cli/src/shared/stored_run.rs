@@ -3,7 +3,7 @@
 use crate::shared::output::warn_once;
 use crate::shared::provenance;
 use splitbrain_report::run::{program, quoted_path};
-use splitbrain_scenario::{Scenario, Seed};
+use splitbrain_scenario::{Finished, Scenario, Seed};
 
 /// Why the run of a stored seed may not be the stored run.
 pub(crate) enum Doubt {
@@ -55,5 +55,12 @@ impl Doubt {
 pub(crate) fn warn_of_other_run(scenario: &Scenario, seed: u64, digest: impl FnOnce() -> Option<String>) {
     if let Some(doubt) = Doubt::about(scenario, seed, digest) {
         doubt.warn(&scenario.origin, &quoted_path(&scenario.origin));
+    }
+}
+
+/// Warns if a schedule of servers has played only on the machines of an earlier release.
+pub(crate) fn warn_of_former_machines(scenario: &Scenario, finished: &Finished) {
+    if finished.observations.has_former_machines {
+        warn_once(format!("{}: this schedule plays on the simulated machines of an earlier release", scenario.origin));
     }
 }
