@@ -3,11 +3,13 @@
 
 use crate::common::{load, scenario_files};
 use rayon::prelude::*;
+use serde_json::Value;
 use splitbrain::engine::observe::liveness::LIVENESS;
 use splitbrain::engine::observe::summary::{Ending, Summary};
 use splitbrain::engine::run::schedule::of_recording;
 use splitbrain::registry::{Entry, built_in, find};
 use splitbrain::scenario::{Finished, Runnable, Scenario};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::PathBuf;
 
@@ -35,11 +37,22 @@ fn kind(summary: &Summary) -> String {
     }
 }
 
+/// Numbers the processes of a history in their order. A schedule gives the client of a fault another number than a run.
+fn renumbered(finished: &Finished) -> Vec<Value> {
+    let mut numbers = BTreeMap::new();
+    let renumber = |line: &String| {
+        let (mut event, next): (Value, usize) = (serde_json::from_str(line).unwrap(), numbers.len());
+        event["process"] = (*numbers.entry(event["process"].to_string()).or_insert(next)).into();
+        event
+    };
+    finished.history.iter().map(renumber).collect()
+}
+
 fn assert_same(id: &str, seed: u64, live: &Finished, played: &Finished) {
     assert_eq!(kind(&live.summary), kind(&played.summary), "{id} seed {seed}");
     assert_eq!(live.summary.digest, played.summary.digest, "{id} seed {seed}");
     assert_eq!(live.summary.steps, played.summary.steps, "{id} seed {seed}");
-    for (place, (one, other)) in live.history.iter().zip(&played.history).enumerate() {
+    for (place, (one, other)) in renumbered(live).iter().zip(&renumbered(played)).enumerate() {
         assert_eq!(one, other, "{id} seed {seed}: event {place} of the history");
     }
     assert_eq!(live.history.len(), played.history.len(), "{id} seed {seed}");

@@ -155,6 +155,10 @@ impl Released for Scenario {
 
         // The released file has no room for later keys.
         inner.file = self.file.to_inner();
+        if self.file.schedule.is_some() && self.inner.file.schedule.is_none() {
+            // `played` has dropped them, with the workload and the network.
+            return inner;
+        }
         inner.file.workload.once = self.inner.file.workload.once;
         inner.file.workload.quiet = self.inner.file.workload.quiet;
         inner.file.workload.rate = self.inner.file.workload.rate;
