@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Builds splitbrain with the mistakes in this folder, shows their harm, and times the hunt for them."""
+"""Builds splitbrain with a set of mistakes, and times the hunt for them."""
 
 import argparse
 import math
@@ -17,12 +17,12 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-NAMES = sorted(patch.stem for patch in HERE.glob("*.patch") if patch.stem != "switch")
+SETS = ["tuning", "held-out"]
 BLOCK = 1_000_000
 FAILURES = (1, 3)  # The exit codes of a violation and of a stall.
 
 
-def export(folder: Path) -> None:
+def export(folder: Path, mistakes: list[Path]) -> None:
     """Copies the tracked files with all patches. Unchanged files keep their times, so Cargo does not rebuild them."""
     listed = subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True).split("\0")
     files = [file for file in listed if (ROOT / file).is_file()]
@@ -38,7 +38,7 @@ def export(folder: Path) -> None:
 
         # Below another repository, git would silently skip the patches.
         outside = {**os.environ, "GIT_CEILING_DIRECTORIES": str(stage.parent)}
-        patches = [HERE / f"{name}.patch" for name in ["switch", *NAMES]]
+        patches = [HERE / "switch.patch", *mistakes]
         subprocess.run(["git", "apply", *patches], cwd=stage, env=outside, check=True)
 
         folder.mkdir(parents=True, exist_ok=True)
@@ -52,8 +52,8 @@ def export(folder: Path) -> None:
                 shutil.copy(new, old)
 
 
-def build(folder: Path) -> int:
-    export(folder)
+def build(folder: Path, mistakes: list[Path]) -> int:
+    export(folder, mistakes)
     environment = {"SPLITBRAIN_COMMIT": "dev", **os.environ}
     return subprocess.call(["cargo", "build", "--release"], cwd=folder, env=environment)
 
@@ -62,24 +62,11 @@ def start(command: list[str], mistake: str) -> subprocess.Popen[bytes]:
     return subprocess.Popen(command, env={**os.environ, "MISTAKE": mistake}, stdout=subprocess.DEVNULL)
 
 
-def harm(binary: str) -> int:
-    shown = 0
-    for name in NAMES:
-        command = [binary, "run", str(HERE / f"{name}.yaml"), "--json"]
-        wrong, correct = start(command, name).wait(), start(command, "").wait()
-        if wrong in FAILURES and correct == 0:
-            shown += 1
-        else:
-            print(f"{name}: exit code {wrong} with the mistake, {correct} without it")
-    print(f"{shown} of {len(NAMES)} scenarios fail with their mistake and pass without it")
-    return int(shown < len(NAMES))
-
-
-def time_hunt(binary: str, name: str, block: int, seconds: int) -> float:
+def time_hunt(binary: str, mistake: Path, block: int, seconds: int) -> float:
     """Returns the CPU seconds until the first failure, or infinity if there is none within the limit."""
-    protocol = re.findall(r"^Protocol: (\S+)", (HERE / f"{name}.patch").read_text(), re.MULTILINE)[0]
+    protocol = re.findall(r"^Protocol: (\S+)", mistake.read_text(), re.MULTILINE)[0]
     seeds = f"{block * BLOCK}..{(block + 1) * BLOCK}"
-    process = start([binary, "hunt", protocol, "-j1", "--no-shrink", "--json", "-q", "--seeds", seeds], name)
+    process = start([binary, "hunt", protocol, "-j1", "--no-shrink", "--json", "-q", "--seeds", seeds], mistake.stem)
 
     # At the hard limit, Linux sends SIGKILL, which leaves no core file.
     resource.prlimit(process.pid, resource.RLIMIT_CPU, (seconds, seconds))
@@ -93,7 +80,7 @@ def time_hunt(binary: str, name: str, block: int, seconds: int) -> float:
     sys.exit(f"a hunt in seeds {seeds} ended with code {code} after {used:.2f} s")
 
 
-def hunt(binary: str, options: argparse.Namespace) -> int:
+def hunt(binary: str, mistakes: list[Path], options: argparse.Namespace) -> int:
     def text(time: float) -> str:
         return f"{time:.2f}" if time < math.inf else f">{options.seconds}"
 
@@ -101,7 +88,7 @@ def hunt(binary: str, options: argparse.Namespace) -> int:
         found = f"{sum(time < math.inf for time in times)}/{len(times)}"
         return f"{label:40} {found:>7} {text(statistics.median(times)):>8}"
 
-    names = [name for name in NAMES if re.search(options.only, name)]
+    names = [mistake for mistake in mistakes if re.search(options.only, mistake.stem)]
     blocks = range(options.first, options.first + options.starts)
     if not names or not blocks:
         sys.exit("no hunt is selected")
@@ -115,7 +102,7 @@ def hunt(binary: str, options: argparse.Namespace) -> int:
             times = [next(results) for _ in blocks]
             every += times
             if not options.anonymous:
-                print(row(name, times), flush=True)
+                print(row(name.stem, times), flush=True)
     print(row("total", every))
     if options.anonymous:
         print("CPU seconds:", *map(text, sorted(every)))
@@ -124,22 +111,21 @@ def hunt(binary: str, options: argparse.Namespace) -> int:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("set", choices=SETS)
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("build", help="export, patch and build the tracked files").add_argument("folder", type=Path)
-    commands.add_parser("harm", help="run each aimed scenario with and without its mistake").add_argument("binary")
     hunts = commands.add_parser("hunt", help="print the CPU seconds until the hunt finds each mistake")
     hunts.add_argument("binary")
-    hunts.add_argument("--starts", type=int, default=3, help="hunts for each mistake (default: 3)")
+    hunts.add_argument("--starts", type=int, default=5, help="hunts for each mistake (default: 5)")
     hunts.add_argument("--first", type=int, default=0, help="the first block of a million seeds (default: 0)")
-    hunts.add_argument("--seconds", type=int, default=60, help="CPU seconds for each hunt (default: 60)")
+    hunts.add_argument("--seconds", type=int, default=20, help="CPU seconds for each hunt (default: 20)")
     hunts.add_argument("--only", default="", metavar="REGEX", help="select mistakes by name")
     hunts.add_argument("--jobs", type=int, default=1, help="hunts at the same time (default: 1)")
     hunts.add_argument("--anonymous", action="store_true", help="print only the total and the sorted times")
 
     options = parser.parse_args()
-    if options.command == "build":
-        return build(options.folder)
-    return harm(options.binary) if options.command == "harm" else hunt(options.binary, options)
+    mistakes = sorted((HERE / options.set).glob("*.patch"))
+    return build(options.folder, mistakes) if options.command == "build" else hunt(options.binary, mistakes, options)
 
 
 if __name__ == "__main__":

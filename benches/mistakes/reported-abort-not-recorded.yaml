@@ -1,9 +1,0 @@
-about: A site restarts after its vote and asks another site that has not yet received its part
-protocol: two-phase-commit
-nodes: 4
-duration: 3s
-network: { latency: 1ms..30ms }
-faults:
-  - crash follower every 100ms..300ms for 0s..5ms
-workload: { clients: 2, operations: 200, keys: 6 }
-seed: 1
