@@ -59,8 +59,7 @@ pub(crate) fn liveness_bounds(
         attempt: delays.retry_max,
         average: config.average_bound(nodes, delays),
         heard: config.heard_bound(nodes, delays),
-        // The next election begins earlier.
-        unnoticed: config.base_timeout() * 4,
+        unnoticed: config.base_timeout(),
         due: config.due_bound(delays).unwrap_or(FOREVER),
         exchange,
         batch: config.batch(),

@@ -4,6 +4,10 @@
 //! disconnected from all of them. The cluster is in the same state when it settles at the end of a run, so the
 //! protocol's time limits apply. Any change of a fault ends the stable period and may begin a new one.
 //!
+//! *Calm* begins one base timeout after the last lost or late message. Until then, a node may not have noticed what it
+//! has missed. All limits count from there. The time that a client spends at a node that cannot serve it does not
+//! count.
+//!
 //! At first the protocol has time to recover: to elect a leader, to resolve transactions in doubt, and to bring lagging
 //! nodes up to date. If one of the fault-free nodes leads, the protocol has recovered. From then on:
 //!
@@ -90,7 +94,7 @@ pub struct LivenessBounds {
     /// The maximum time until all nodes have heard from a leader, which then keeps leading until the next disturbance.
     /// `None` if leaders also change for other reasons.
     pub heard: Option<Nanos>,
-    /// The maximum time after a disturbance in which a leader may have given up although nothing shows it yet.
+    /// The time from the last lost or late message until calm begins.
     pub unnoticed: Nanos,
     /// The maximum time until a node meets an obligation, such as a transfer of leadership that it has started.
     pub due: Nanos,
@@ -113,8 +117,6 @@ pub(crate) struct Ended {
     pub client: u32,
     pub kind: usize,
     pub begun: Nanos,
-    /// The node that the client has asked first.
-    pub first: NodeId,
     pub done: bool,
 }
 
@@ -123,27 +125,33 @@ pub(crate) struct Ended {
 pub(crate) struct StablePeriod {
     /// The end of the last disturbance.
     pub since: Nanos,
-    /// The time until which faults that have ended still delay something.
+    /// The time from which the limits count.
     pub calm: Nanos,
     /// The time by which the protocol must have recovered, even if no leader is known.
     pub ready: Nanos,
     /// For each node, whether it is free of faults.
     pub nodes: Vec<bool>,
+    /// For each node, whether it is also a member. A spare node may know no leader.
+    pub serving: Vec<bool>,
     /// Whether other nodes are still connected to some of these. Clients may then wait, and the only promise is that
     /// the leader keeps its role.
     pub only_leader: bool,
 }
 
 impl StablePeriod {
-    /// Returns the number of nodes that do not reply.
-    fn silent(&self) -> u64 {
-        self.nodes.iter().filter(|liveness| !**liveness).count() as u64
-    }
-
     /// Returns whether all nodes are free of faults.
     fn is_whole(&self) -> bool {
         self.nodes.iter().all(|liveness| *liveness)
     }
+}
+
+/// The search of a client for a node that serves it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Search {
+    /// The start of its current attempt, if that is at a node that cannot serve.
+    astray_since: Option<Nanos>,
+    /// The time of its earlier such attempts, since it last completed an operation.
+    lost: Nanos,
 }
 
 /// The failures of one kind of operation since the last one that completed.
@@ -167,8 +175,7 @@ pub(crate) struct LivenessMonitor {
     period: Option<StablePeriod>,
     /// For each client, whether an operation of it has completed in this stable period.
     served: Vec<bool>,
-    /// For each client, the operations that it has begun at a silent node and given up, since it last completed one.
-    detours: Vec<u64>,
+    searches: Vec<Search>,
     /// The number of operations that began after the recovery and completed, and the total time that clients waited for
     /// them.
     done: u64,
@@ -221,7 +228,7 @@ impl LivenessMonitor {
             names,
             has_leaders,
             served: vec![false; clients as usize],
-            detours: vec![0; clients as usize],
+            searches: vec![Search::default(); clients as usize],
             unserved: vec![Unserved::default(); names.len()],
             ..LivenessMonitor::default()
         }
@@ -237,7 +244,12 @@ impl LivenessMonitor {
         self.bounds = bounds;
     }
 
-    /// Returns when the protocol must have recovered from a disturbance that ended at `since`. `missing` and `unseen`
+    /// Returns when calm begins, given the arrival of the last late message.
+    pub fn calm(&self, disturbed_until: Nanos) -> Nanos {
+        disturbed_until + self.bounds.map_or(Nanos::ZERO, |bounds| bounds.unnoticed)
+    }
+
+    /// Returns when the protocol must have recovered if calm begins at `since`. `missing` and `unseen`
     /// describe what the nodes lack, as in `Backlog`.
     pub fn ready(&self, since: Nanos, missing: u64, unseen: u64) -> Nanos {
         let Some(bounds) = self.bounds else { return Nanos(u64::MAX) };
@@ -256,7 +268,7 @@ impl LivenessMonitor {
         self.period = period;
         self.obligations.clear();
         self.served.fill(false);
-        self.detours.fill(0);
+        self.searches.fill(Search::default());
         (self.done, self.waited) = (0, Nanos::ZERO);
         self.unserved.fill(Unserved::default());
         (self.leads, self.leads_since) = (self.led_by(moment), moment.now);
@@ -275,8 +287,8 @@ impl LivenessMonitor {
     /// of stable periods.
     fn serves_since(&self, moment: Circumstances) -> Option<Nanos> {
         let period = self.period.as_ref().filter(|period| !period.only_leader)?;
-        let lag = period.ready.saturating_sub(period.since + self.bounds?.recovery);
-        let led = self.led_by(moment).map(|(_, since)| since.max(period.since) + lag);
+        let lag = period.ready.saturating_sub(period.calm + self.bounds?.recovery);
+        let led = self.led_by(moment).map(|(_, since)| since.max(period.calm) + lag);
         Some(led.unwrap_or(period.ready).min(period.ready))
     }
 

@@ -3,7 +3,7 @@
 use crate::network::state::Network;
 use crate::observe::liveness::{Circumstances, StablePeriod};
 use crate::run::World;
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{ClientId, NodeId};
 use splitbrain_core::spec::picture::Health;
 
 /// The maximum number of nodes for which stable periods are detected while links are cut. The search would take too
@@ -19,7 +19,7 @@ impl World<'_> {
     /// Ends the current stable period after a change of a fault, and starts a new one if possible.
     #[cold]
     pub fn review_stability(&mut self) {
-        self.transport.disturbed = false;
+        (self.transport.disturbed, self.lacks_members) = (false, false);
         self.clients.notice_fault();
         self.draw_health();
         self.review_leader();
@@ -45,9 +45,12 @@ impl World<'_> {
 
         let period = liveness.map(|nodes| {
             let backlog = self.ask_oracle(|oracle| oracle.backlog(&nodes));
-            let calm = now.max(self.transport.delays_until).max(self.connections_recover_at());
+            let disturbed_until = now.max(self.transport.delays_until).max(self.connections_recover_at());
+            let calm = self.transport.liveness.calm(disturbed_until);
+            let serves = |node: NodeId| nodes[node.index()] && self.nodes.oracle().is_voter(node);
+            let serving = NodeId::all(self.setup.nodes).map(serves).collect();
             let ready = self.transport.liveness.ready(calm, backlog.missing, backlog.unseen);
-            StablePeriod { since: now, calm, ready, nodes, only_leader }
+            StablePeriod { since: now, calm, ready, nodes, serving, only_leader }
         });
         self.transport.liveness.begin(period, self.moment());
     }
@@ -91,6 +94,23 @@ impl World<'_> {
             return self.transport.liveness.begin(None, moment);
         }
         self.transport.liveness.end(self.clients.waits(), moment);
+        if self.transport.liveness.is_all_due(moment) {
+            let unfinished = self.ask_oracle(|oracle| oracle.unfinished());
+            self.transport.liveness.check_unfinished(unfinished, moment);
+        }
+    }
+
+    /// Passes an attempt of a client to the liveness checks, while some node cannot serve.
+    #[inline(never)]
+    pub fn note_attempt(&mut self, client: ClientId, node: NodeId, attempt: u32) {
+        let (moment, sent_by) = (self.moment(), self.clients.take_redirect(client));
+        self.transport.liveness.asks(client.index() as u32, node, sent_by, moment);
+
+        // The members may have changed, so that the cluster needs a node that is gone. Its recovery then begins anew.
+        if attempt > 1 && !self.still_suffices() {
+            self.transport.liveness.begin(None, moment);
+            self.lacks_members = true;
+        }
     }
 
     fn still_suffices(&mut self) -> bool {
@@ -111,6 +131,11 @@ impl World<'_> {
         let Some((ended, since)) = self.clients.ended.take() else { return };
         if !self.is_held_to_bounds() {
             return;
+        }
+
+        if self.lacks_members && ended.done && self.cluster.now < self.setup.run_for + self.setup.after_faults {
+            self.review_stability();
+            self.lacks_members = self.transport.liveness.nodes().is_none();
         }
 
         let (moment, finds) = (self.moment(), self.transport.liveness.finds());

@@ -1,6 +1,6 @@
 //! Leaders in a stable period: one must be elected in time, and it must keep leading once all nodes have heard from it.
 
-use super::{Circumstances, LEADER_ELECTED, LEADER_KEPT, LivenessBounds, LivenessMonitor, StablePeriod};
+use super::{Circumstances, LEADER_ELECTED, LEADER_KEPT, LivenessMonitor, StablePeriod};
 use splitbrain_core::node::{Nanos, NodeId};
 
 impl LivenessMonitor {
@@ -13,13 +13,13 @@ impl LivenessMonitor {
     /// Returns the leader if all nodes have heard from it, and the group around it has only lost nodes since.
     pub(super) fn known_to_all(&self, moment: Circumstances) -> Option<NodeId> {
         let (bounds, period, (leader, _)) = (self.bounds.as_ref()?, self.period.as_ref()?, self.leads?);
-        let heard = period.is_whole() && self.in_calm(period, bounds, moment) > bounds.heard?;
+        let heard = period.is_whole() && self.in_calm(period, moment) > bounds.heard?;
         if heard { Some(leader) } else { self.known_to_all.filter(|known| *known == leader) }
     }
 
     /// Returns for how long the leader has led since the last disturbance has passed.
-    fn in_calm(&self, period: &StablePeriod, bounds: &LivenessBounds, moment: Circumstances) -> Nanos {
-        moment.now.saturating_sub(self.leads_since.max(period.calm + bounds.unnoticed))
+    pub(super) fn in_calm(&self, period: &StablePeriod, moment: Circumstances) -> Nanos {
+        moment.now.saturating_sub(self.leads_since.max(period.calm))
     }
 
     /// Registers that a node has become the leader or stopped leading.
@@ -36,7 +36,7 @@ impl LivenessMonitor {
     pub(super) fn look_at_leader(&mut self, changes: bool, moment: Circumstances) {
         let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return };
         let lasted = moment.now.saturating_sub(self.leads_since);
-        let in_calm = self.in_calm(period, bounds, moment);
+        let in_calm = self.in_calm(period, moment);
         match (self.leads, bounds.heard) {
             (Some((leader, _)), Some(heard)) if in_calm > heard || self.known_to_all == Some(leader) => {
                 self.checked[LEADER_KEPT] += 1;
@@ -65,9 +65,7 @@ impl LivenessMonitor {
     /// one.
     fn elects_within(&self) -> Option<Nanos> {
         let (bounds, period) = (self.bounds.as_ref()?, self.period.as_ref()?);
-        // If the membership can change, only the complete cluster is certain to be sufficient.
-        let enough = bounds.heard.is_some() || period.is_whole();
-        let counts = self.has_leaders && bounds.recovery > Nanos::ZERO && enough && !period.only_leader;
+        let counts = self.has_leaders && bounds.recovery > Nanos::ZERO && !period.only_leader;
         counts.then(|| period.ready.saturating_sub(period.since))
     }
 

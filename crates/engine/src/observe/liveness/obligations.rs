@@ -12,7 +12,7 @@ impl LivenessMonitor {
                 let known = self.obligations.iter().any(|(known, ..)| *known == number);
                 // The obligation may depend on any node, so all nodes must be free of faults. For example, the
                 // designated successor of a leader may have crashed.
-                let all = self.period.as_ref().is_some_and(StablePeriod::is_whole) && self.is_calm(moment);
+                let all = self.is_all_due(moment);
                 // An obsolete obligation cannot be met any more, because another node has already moved on.
                 if all && !known && number >= self.met_before {
                     self.obligations.push((number, format!("{node} {what}"), moment.now));
@@ -30,8 +30,21 @@ impl LivenessMonitor {
     /// makes its obligations obsolete.
     fn is_calm(&self, moment: Circumstances) -> bool {
         let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return false };
-        let calm_for = moment.now.saturating_sub(period.calm.max(self.leads_since));
-        self.leads.is_some() && calm_for.0 / 4 > bounds.due.0
+        self.leads.is_some() && self.in_calm(period, moment) > bounds.due
+    }
+
+    /// Returns whether all nodes have been calm for so long that nothing may be overdue.
+    pub fn is_all_due(&self, moment: Circumstances) -> bool {
+        self.period.as_ref().is_some_and(StablePeriod::is_whole) && self.is_calm(moment)
+    }
+
+    /// Reports what the oracle has found unfinished at such a time.
+    pub fn check_unfinished(&mut self, unfinished: Option<String>, moment: Circumstances) {
+        self.checked[IN_DUE_TIME] += u64::from(unfinished.is_some());
+        if let (Some(what), None) = (unfinished, &self.found[IN_DUE_TIME]) {
+            let evidence = format!("{what} at {}, {}", moment.now.rounded(), self.circumstances(moment));
+            self.find(IN_DUE_TIME, evidence, moment);
+        }
     }
 
     /// Checks whether an obligation is overdue.

@@ -2,19 +2,19 @@
 //! any kind of operation never completes.
 
 use super::{
-    Circumstances, EVERY_KIND_SERVED, Ended, LivenessBounds, LivenessMonitor, PROGRESS, StablePeriod, THROUGHPUT,
-    Unserved, Wait,
+    Circumstances, EVERY_KIND_SERVED, Ended, LivenessBounds, LivenessMonitor, PROGRESS, Search, StablePeriod,
+    THROUGHPUT, Unserved, Wait,
 };
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, NodeId};
 
 /// A tolerance for the average waiting time: the limit includes this number of additional operations per client.
 const OPERATIONS_FREE: u64 = 4;
 
 impl LivenessBounds {
-    /// Returns the time that a client may lose on nodes that do not reply. It may have asked one of them before the
-    /// stable period, and it may ask each of them once more.
+    /// Returns the time for attempts that the cluster itself may send astray. One may have begun before the stable
+    /// period, and a node may redirect once more to a leader that is gone.
     fn search(&self, period: &StablePeriod) -> Nanos {
-        self.attempt * (period.silent() + 1)
+        self.attempt * if period.is_whole() { 1 } else { 2 }
     }
 }
 
@@ -23,10 +23,29 @@ impl LivenessMonitor {
     /// not need to search for a node again.
     fn longest_allowed(&self, client: u32, bounds: &LivenessBounds, period: &StablePeriod) -> Nanos {
         let searches = !self.served[client as usize] || !period.is_whole();
-        let search = if searches { bounds.search(period) } else { Nanos::ZERO };
+        bounds.steady + if searches { bounds.search(period) } else { Nanos::ZERO }
+    }
 
-        // A client that roams and does not retry can pick the same silent node for one operation after another.
-        bounds.steady + search + bounds.attempt * self.detours[client as usize]
+    /// Returns whether every node can serve clients, or no limit applies.
+    #[inline]
+    pub fn do_all_serve(&self) -> bool {
+        self.period.as_ref().is_none_or(|period| period.serving.iter().all(|serves| *serves))
+    }
+
+    /// Registers that a client asks a node. If a serving node has sent it there, the cluster answers for the time.
+    pub fn asks(&mut self, client: u32, node: NodeId, sent_by: Option<NodeId>, moment: Circumstances) {
+        let Some(period) = self.period.as_ref().filter(|_| (client as usize) < self.searches.len()) else { return };
+        let serves = |node: NodeId| period.serving[node.index()];
+        let is_astray = !serves(node) && !sent_by.is_some_and(serves);
+        let lost = self.time_lost(client, moment);
+        self.searches[client as usize] = Search { astray_since: is_astray.then_some(moment.now), lost };
+    }
+
+    /// Returns the time that a client has spent at nodes that cannot serve, while the others had to.
+    fn time_lost(&self, client: u32, moment: Circumstances) -> Nanos {
+        let Search { astray_since, lost } = self.searches[client as usize];
+        let since = astray_since.zip(self.serves_since(moment)).map(|(since, serves)| since.max(serves));
+        lost + since.map_or(Nanos::ZERO, |since| moment.now.saturating_sub(since))
     }
 
     /// Returns the waiting time that came closest to its limit, and this limit. Returns `None` if no limit applied.
@@ -40,7 +59,7 @@ impl LivenessMonitor {
             return;
         };
         let (allowed, since) = (self.longest_allowed(wait.client, bounds, period), wait.since.max(serves));
-        let waits = moment.now.saturating_sub(since);
+        let waits = moment.now.saturating_sub(since + self.time_lost(wait.client, moment));
         self.checked[PROGRESS] += u64::from(moment.now.saturating_sub(serves) > allowed);
         let (longest, its_bound) = self.longest_wait;
         let is_closer = u128::from(waits.0) * u128::from(its_bound.0) > u128::from(longest.0) * u128::from(allowed.0);
@@ -62,22 +81,21 @@ impl LivenessMonitor {
     /// Registers the end of an operation. For a completed operation, `since` is the start of the client's waiting time.
     pub fn ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Circumstances) {
         let Some(serves) = self.serves_since(moment) else { return };
-        if !ended.done && self.nodes().is_some_and(|nodes| !nodes[ended.first.index()]) {
-            self.detours[ended.client as usize] += 1;
-        }
         if let Some(since) = since {
             self.waits(Wait { client: ended.client, since }, moment);
-            let detours = std::mem::take(&mut self.detours[ended.client as usize]);
+            let lost = self.time_lost(ended.client, moment);
+            self.searches[ended.client as usize] = Search::default();
             self.served[ended.client as usize] = true;
             if since >= serves {
-                // The time that the client has lost at silent nodes says nothing about the speed of the others.
-                let lost = self.bounds.map_or(Nanos::ZERO, |bounds| bounds.attempt * detours);
                 self.done += 1;
                 self.waited += moment.now.saturating_sub(since + lost);
                 self.look_at_throughput(moment);
             }
         }
-        self.look_at_kind(ended, serves, moment);
+        // An operation that has failed at a node that cannot serve says nothing about its kind.
+        if self.searches.get(ended.client as usize).is_none_or(|search| search.astray_since.is_none()) {
+            self.look_at_kind(ended, serves, moment);
+        }
     }
 
     fn look_at_throughput(&mut self, moment: Circumstances) {

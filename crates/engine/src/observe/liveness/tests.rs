@@ -25,6 +25,7 @@ fn period(since: u64, nodes: &[bool]) -> Option<StablePeriod> {
         calm: ms(since),
         ready: ms(since + 1000),
         nodes: nodes.to_vec(),
+        serving: nodes.to_vec(),
         only_leader: false,
     })
 }
@@ -55,7 +56,7 @@ fn wait(client: u32, since: u64) -> Wait {
 }
 
 fn done(client: u32, begun: u64) -> Ended {
-    Ended { client, kind: 0, begun: ms(begun), first: NodeId::new(0), done: true }
+    Ended { client, kind: 0, begun: ms(begun), done: true }
 }
 
 #[test]
@@ -105,13 +106,14 @@ fn what_nodes_lack_takes_time_batch_by_batch() {
 }
 
 #[test]
-fn only_operations_at_silent_nodes_extend_a_wait() {
-    for (first, expected) in [(2, vec![]), (0, vec!["progress"])] {
+fn only_attempts_at_nodes_that_cannot_serve_extend_a_wait() {
+    let (serving, silent) = (NodeId::new(0), NodeId::new(2));
+    for (node, sent_by, expected) in
+        [(silent, None, vec![]), (serving, None, vec!["progress"]), (silent, Some(serving), vec!["progress"])]
+    {
         let mut liveness = liveness();
-        for begun in [1000, 1020] {
-            let ended = Ended { first: NodeId::new(first), done: false, ..done(0, begun) };
-            liveness.ended(ended, None, at(begun + 20, None));
-        }
+        liveness.asks(0, node, sent_by, at(1000, None));
+        liveness.asks(0, serving, None, at(1040, None));
         liveness.ended(done(0, 1040), Some(ms(1000)), at(1180, None));
         assert_eq!(found(&liveness), expected);
 
@@ -125,7 +127,7 @@ fn only_operations_at_silent_nodes_extend_a_wait() {
 fn a_kind_that_is_given_up_again_and_again_is_starved() {
     let mut liveness = liveness();
     // Each of the two clients may wait for the limit and a deadline, 380 ms in total.
-    let ended = |begun, done, kind| Ended { client: 0, kind, begun: ms(begun), first: NodeId::new(0), done };
+    let ended = |begun, done, kind| Ended { client: 0, kind, begun: ms(begun), done };
     for round in 0..7 {
         let begun = 2000 + round * 50;
         liveness.ended(ended(begun, false, 1), None, at(begun + 50, None));
@@ -272,7 +274,7 @@ fn a_check_counts_once_the_calm_has_lasted_longer_than_its_bound() {
     liveness.begin(period(2000, &[true; 3]), at(2000, None));
     let led = Some((0, 2000));
     liveness.note_leader(at(2000, led));
-    for (now, checked) in [(2120, 0), (2124, 1)] {
+    for (now, checked) in [(2030, 0), (2031, 1)] {
         liveness.obligation(NodeId::new(0), Obligation::Made { number: now, what: "moved" }, at(now, led));
         liveness.check_obligations(at(now, led));
         assert_eq!(liveness.checked[IN_DUE_TIME], checked);

@@ -52,7 +52,8 @@ impl TimedRun<'_> {
         if let Some(events) = workload_events {
             outcome.history.end_workload(events);
         }
-        AnyOutcome { requests, replica_sets, idle_kinds: world.transport.streams.idle_kinds(), ..outcome }
+        let marks = world.transport.walk.map(|walk| walk.into_marks()).unwrap_or_default();
+        AnyOutcome { requests, replica_sets, marks, idle_kinds: world.transport.streams.idle_kinds(), ..outcome }
     }
 
     /// Summarizes the run up to now.
@@ -176,6 +177,8 @@ impl Cluster {
             requests: Requests::default(),
             replica_sets: Vec::new(),
             idle_kinds: Vec::new(),
+            marks: Vec::new(),
+            early_timer: None,
         }
     }
 
@@ -210,6 +213,8 @@ impl AnyOutcome {
         AnyOutcome {
             replica_sets: Vec::new(),
             idle_kinds: Vec::new(),
+            marks: Vec::new(),
+            early_timer: None,
             summary: Summary::of_nothing(ending),
             history: AnyHistory::new(Vec::new(), operations),
             recording,

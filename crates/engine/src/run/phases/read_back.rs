@@ -24,7 +24,11 @@ impl TimedRun<'_> {
     pub fn read_finally(&mut self) -> Option<Ending> {
         let reads = self.world.setup.final_reads.clone().filter(|_| self.world.setup.workload.script.is_none())?;
         let client = self.world.clients.ids().next()?;
-        let converged = self.world.cluster.now + reads.after;
+
+        // A half-working node can still pass an update to one survivor after all of them have agreed.
+        let has_detours = self.faults.lasting.keeps_half_working();
+        let detours = if has_detours { self.world.setup.liveness_bound } else { Nanos::ZERO };
+        let converged = self.world.cluster.now + reads.after + detours;
         if let Some(ending) = self.run_until(converged) {
             return Some(ending);
         }

@@ -29,6 +29,7 @@ impl Recovery {
         world.tell_changed_messages();
         world.cluster.keep_story(&mut *world.nodes);
         world.close_stable_period();
+        world.end_walk(None);
 
         find_corruption(world, faults);
         let healed = choose_survivors(world, faults);
