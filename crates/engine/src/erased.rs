@@ -6,6 +6,7 @@ use crate::observe::requests::Requests;
 use crate::observe::story::Story;
 use crate::observe::summary::Summary;
 use crate::observe::trace::{LineSink, Recording};
+pub use crate::run::Mark;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
@@ -169,6 +170,10 @@ pub struct AnyOutcome {
     pub replica_sets: Vec<Vec<NodeId>>,
     /// The names in `network.second_connection` that no message has had.
     pub idle_kinds: Vec<String>,
+    /// Empty unless the run has had a walk.
+    pub marks: Vec<Mark>,
+    /// The first timer that a schedule lets expire before its time, if a node has also read its clock.
+    pub early_timer: Option<String>,
     pub recording: Option<Recording>,
     pub story: Option<Story>,
     /// The configurations of the nodes, with the counts of their planted bugs.

@@ -32,6 +32,7 @@ mod script;
 mod settling;
 mod table;
 mod tour;
+mod urged;
 mod weights;
 
 use client::{Client, Open, Rotation};
@@ -88,11 +89,13 @@ pub(crate) struct Clients {
     /// Whether the workload contains operations that measure progress. If it contains none, all operations do.
     has_progress: bool,
     /// Whether clients repeat a request that fails or gets no answer.
-    retries: bool,
+    pub retries: bool,
     /// Whether the network can copy a request. A refusal then says nothing about the copy.
     pub has_copies: bool,
     /// Whether each client stays with its node even after the faults.
     are_local: bool,
+    /// Whether a walk decides when clients begin.
+    waits_for_walk: bool,
     open_load: Option<OpenLoad>,
     quiet: Option<Quiet>,
     pub operations: Rc<dyn Operations>,
@@ -158,10 +161,8 @@ impl Clients {
         if config.once {
             config.operations = config.clients.into();
         }
-        let client = |number| {
-            let bound = number < config.bound;
-            Client { bound, ..Client::new(number, seed, nodes, bound || config.once) }
-        };
+        let bound = |number| number < config.bound;
+        let client = |id| Client { bound: bound(id), ..Client::new(id, seed, nodes, bound(id) || config.once) };
         let Weights { weights, fresh_weights, has_progress } = Weights::of(family, &config);
 
         // Growing lists would be copied several times in every run.
@@ -180,6 +181,7 @@ impl Clients {
             retries: family.retries,
             has_copies: false,
             are_local: false,
+            waits_for_walk: false,
             open_load: None,
             quiet: config.quiet.filter(|_| config.has_pauses()).map(|pause| Quiet::new(pause, seed)),
             operations,
@@ -236,12 +238,14 @@ impl Clients {
         }
         let client = &mut self.clients[id.index()];
         let is_used_up = self.count.begun >= self.config.operations && self.untested.is_empty();
-        client.rests = self.faults_ended.is_none() && is_used_up;
+        client.rests = self.faults_ended.is_none() && (is_used_up || self.waits_for_walk);
         if client.open.is_some() || client.fresh_done || client.rests {
             return ClientAction::Rest;
         }
         client.sequence += 1;
-        if self.config.roam > Chance::NEVER && !client.bound && toured.is_none() {
+        // After the faults, a client must find a survivor. It asks the nodes in turn, because chance could keep missing
+        // one.
+        if self.config.roam > Chance::NEVER && !client.bound && self.settled_from.is_none() {
             client.roam(self.config.roam, &self.rotation);
         }
         // Each operation has its own part of the stream, so draws for earlier operations do not affect it.
@@ -288,7 +292,6 @@ impl Clients {
             op,
             kind: kind.index,
             name: kind.name,
-            first: client.asks,
             begun: now,
             deadline,
             attempts: 1,
@@ -296,6 +299,8 @@ impl Clients {
             refused: 0,
             errors: 0,
             redirected: false,
+            is_pausing: false,
+            redirected_by: None,
             blockade: self.blockade,
         });
         ClientAction::Ask(client.asks)
@@ -318,7 +323,7 @@ impl Clients {
         }
         let counts = done || client.waiting.is_some();
         let waiting = if done { client.waiting.take() } else { None };
-        let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, first: open.first, done };
+        let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, done };
         self.ended = counts.then_some((ended, waiting));
         match stage {
             Stage::Ok(reply) => {

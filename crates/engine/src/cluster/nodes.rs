@@ -132,6 +132,7 @@ pub(crate) trait AnyOracle {
     fn keeps_up(&self, survivors: &[bool]) -> bool;
     fn known(&self, survivors: &[bool]) -> u64;
     fn backlog(&self, survivors: &[bool]) -> Backlog;
+    fn unfinished(&self) -> Option<String>;
     fn begin_story(&mut self, setting: &Setting);
     fn begin_picture(&mut self, setting: &Setting, picture: &mut Picture);
     fn add_to_story(&mut self, story: &mut Story);

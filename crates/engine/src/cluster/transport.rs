@@ -18,6 +18,8 @@ pub(crate) trait Transport {
     fn reply(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>);
     /// Receives the meaning of a fact, unless it is empty.
     fn fact(&mut self, now: Nanos, node: NodeId, meaning: &Meaning);
+    /// Registers that a node has stopped leading, whether or not a fact says so.
+    fn resigned(&mut self, _now: Nanos, _node: NodeId) {}
     /// Registers a timer that the node sets for the first time. It has the next [`TimerId`] of this node.
     fn add_timer(&mut self, node: NodeId, timer: &dyn Debug);
     /// Sets a timer, or replaces it if it is already set.

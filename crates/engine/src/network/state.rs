@@ -74,6 +74,8 @@ pub(crate) struct Network {
     pub sizes_count: bool,
     /// Whether the links carry the packets of TCP, and not whole messages.
     pub carries_packets: bool,
+    /// Whether a walk decides when messages arrive.
+    is_walked: bool,
     /// Whether all links are plain and none is cut or changed. This is the usual state and allows a faster path.
     pub are_links_plain: bool,
     /// Whether messages can take that path.
@@ -102,6 +104,7 @@ impl Network {
             draws,
             sizes_count,
             carries_packets,
+            is_walked: false,
             are_links_plain: false,
             quiet: false,
             effective,
@@ -113,7 +116,16 @@ impl Network {
 
     /// Returns whether a fault has changed the properties of any link.
     pub fn is_changed(&self) -> bool {
-        !self.changed.is_empty()
+        !self.changed.is_empty() || self.is_walked
+    }
+
+    pub fn is_walked(&self) -> bool {
+        self.is_walked
+    }
+
+    pub fn set_walked(&mut self, is_walked: bool) {
+        self.is_walked = is_walked;
+        self.look_whether_quiet();
     }
 
     /// Changes the fates of all later messages.
@@ -126,8 +138,8 @@ impl Network {
         self.known_cuts = [[None; REMEMBERED]; REMEMBERED];
         let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
         self.are_links_plain = plain && self.cuts.is_empty() && self.changed.is_empty();
-        self.are_messages_alike =
-            self.draws.are_plain() && !(self.carries_packets || self.sizes_count || self.selects_kinds);
+        self.are_messages_alike = self.draws.are_plain()
+            && !(self.carries_packets || self.sizes_count || self.selects_kinds || self.is_walked);
         self.quiet = self.are_links_plain && self.are_messages_alike;
     }
 

@@ -1,4 +1,4 @@
-//! The situations that a run has reached. A search prefers runs that reach new ones.
+//! The situations that a run has reached. A hunt counts the new ones of each plan.
 //!
 //! A situation is the kind of a fact, together with the kinds of the two facts before it and with whether the same node
 //! emitted the last one. For example, a node votes right after another node has become the leader.
@@ -14,11 +14,13 @@ pub struct Coverage {
     seen: [u64; SITUATIONS / 64],
     /// The kinds of the last two facts, and the node that emitted the last one.
     latest: (u64, u64, u64),
+    /// A bit for each kind of fact since [`Coverage::take_kinds`].
+    kinds: u64,
 }
 
 impl Default for Coverage {
     fn default() -> Self {
-        Coverage { seen: [0; SITUATIONS / 64], latest: (0, 0, 0) }
+        Coverage { seen: [0; SITUATIONS / 64], latest: (0, 0, 0), kinds: 0 }
     }
 }
 
@@ -27,11 +29,16 @@ impl Coverage {
     #[inline]
     pub(crate) fn see(&mut self, node: NodeId, kind: usize) {
         let (before, last, by) = self.latest;
+        self.kinds |= 1 << (kind % 64);
         let kind = kind as u64 + 1;
         let situation =
             mix(before << 40 | last << 20 | kind << 1 | u64::from(by == node.index() as u64)) as usize % SITUATIONS;
         self.seen[situation / 64] |= 1 << (situation % 64);
         self.latest = (last, kind, node.index() as u64);
+    }
+
+    pub(crate) fn take_kinds(&mut self) -> u64 {
+        std::mem::take(&mut self.kinds)
     }
 
     /// Returns the numbers of the situations, below [`SITUATIONS`], in ascending order.

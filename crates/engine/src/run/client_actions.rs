@@ -118,6 +118,7 @@ impl World<'_> {
 
         match action {
             ClientAction::Rest => {}
+            ClientAction::AskAt(_) if self.clients.waits_for_walk(id) => {}
             ClientAction::BeginAt(at) => {
                 self.transport.queue.push(at, Event::Begin { client: id });
             }
@@ -129,10 +130,15 @@ impl World<'_> {
             ClientAction::Ask(node) => {
                 let now = self.cluster.now;
                 let Some((request, op, attempt)) = self.clients.attempt(id) else { return };
+                if !self.transport.liveness.do_all_serve() {
+                    self.note_attempt(id, node, attempt);
+                }
                 if !self.transport.ask(now, node, request, op) {
                     self.note(|| format!("attempt {attempt} of {request} is lost on its way to {node}"));
                 }
-                self.start_timeout(request, attempt);
+                if !self.clients.waits_for_walk(id) {
+                    self.start_timeout(request, attempt);
+                }
             }
         }
     }

@@ -75,6 +75,10 @@ pub(crate) enum Event {
     PollInbox {
         node: NodeId,
     },
+    /// A step of a walk. A message with this number in the walk may arrive in it.
+    Walk {
+        message: Option<u32>,
+    },
     Fault(FaultEvent),
 }
 

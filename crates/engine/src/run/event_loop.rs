@@ -153,6 +153,7 @@ impl TimedRun<'_> {
             }
             Event::Arrival => world.on_arrival(),
             Event::PollInbox { node } => self.poll_inbox(node),
+            Event::Walk { message } => self.faults.walk(world, message),
             Event::Fault(event) => self.faults.handle(world, event),
         }
     }
@@ -170,7 +171,7 @@ impl TimedRun<'_> {
 
 impl World<'_> {
     #[inline(always)]
-    fn arrive(&mut self, envelope: &Envelope) {
+    pub fn arrive(&mut self, envelope: &Envelope) {
         if self.transport.network.cuts_any() || !self.transport.holds.is_empty() || !self.cluster.is_up(envelope.to) {
             return self.arrive_slow(envelope);
         }

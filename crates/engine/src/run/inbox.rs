@@ -137,6 +137,7 @@ impl World<'_> {
             Event::Relayed { from, request, .. } => self.transport.proxy_of(*request, *from)?,
             Event::Answer { .. }
             | Event::Packet { .. }
+            | Event::Walk { .. }
             | Event::StreamTimer { .. }
             | Event::RequestTimeout { .. }
             | Event::Wake { .. }

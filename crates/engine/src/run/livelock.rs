@@ -98,6 +98,7 @@ fn kind_of(event: &Event, nodes: &dyn Nodes) -> Option<(Busy, String)> {
             (Busy::Message(*to), crate::observe::trace::kind_of(&text).to_owned())
         }
         Event::Request { .. }
+        | Event::Walk { .. }
         | Event::Answer { .. }
         | Event::Forwarded { .. }
         | Event::Relayed { .. }

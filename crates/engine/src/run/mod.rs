@@ -29,4 +29,5 @@ mod transport;
 mod world;
 
 pub(crate) use event::{Event, FaultEvent, PendingCrash};
+pub use faults::walk::Mark;
 pub(crate) use {queue::Key, setup::Setup, timed::TimedRun, transport::TimedTransport, world::World};

@@ -169,7 +169,8 @@ impl ScriptedRun {
         let (clients, history) = transport.clients.finish();
         let summary = Summary { traffic: transport.traffic, clients, ..cluster.summary(ending, nodes.oracle()) };
         let summary = summary.split_at_read_back(before_read_back);
-        cluster.finish(summary, nodes, history, &*operations)
+        let early_timer = transport.early_timer.filter(|_| transport.clock_was_read);
+        AnyOutcome { early_timer, ..cluster.finish(summary, nodes, history, &*operations) }
     }
 
     pub fn play_all(&mut self, script: &Script<AnyOp>) -> Result<(), Unplayable> {

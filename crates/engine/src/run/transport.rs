@@ -2,6 +2,7 @@
 
 mod client_links;
 mod forwarding;
+mod leaders;
 mod messages;
 mod packets;
 mod streams;
@@ -28,6 +29,7 @@ use crate::observe::measures::{Doubts, Measures};
 use crate::observe::trace::Sent;
 use crate::overrides::{Draw, Draws};
 use crate::run::faults::Outage;
+use crate::run::faults::walk::Walk;
 use crate::run::queue::Queue;
 use crate::run::setup::Delivery;
 use crate::run::transport::forwarding::Forwarding;
@@ -66,7 +68,7 @@ pub(crate) struct TimedTransport {
     pub draws: Draws,
     /// The term in which each node leads, according to emitted facts, or 0 if it does not lead.
     leads: Vec<u64>,
-    /// The highest term in which any node has been elected.
+    /// The highest term in which any node has been elected. If terms can fall, only the nodes that still lead count.
     highest: u64,
     /// The time since which the current leader of the highest term has led.
     led_since: Option<Nanos>,
@@ -75,14 +77,15 @@ pub(crate) struct TimedTransport {
     pub liveness: LivenessMonitor,
     /// Whether a fault has changed or a node has crashed, so that the stable period must be determined again.
     pub disturbed: bool,
-    /// The time until which faults that have ended still delay something: a sync that began on a slow disk, or timers
-    /// on a clock that was put back.
+    /// The time until which faults that have ended still delay something: a late message, a sync that began on a slow
+    /// disk, or timers on a clock that was put back.
     pub delays_until: Nanos,
     pub doubts: Doubts,
     /// Planned faults that wait for a leader.
     pub awaiting_leader: Vec<usize>,
     pub group_leaders: GroupLeaders,
     pub ignores_deposed_leaders: bool,
+    pub terms_can_fall: bool,
     /// The crash that each node is about to suffer.
     pub pending_crashes: Vec<Option<PendingCrash>>,
     /// What keeps each node down.
@@ -92,6 +95,8 @@ pub(crate) struct TimedTransport {
     /// Nodes that have crashed and whose inboxes must be updated, each with the occurrence of its crash.
     pub crashed_nodes: Vec<(NodeId, Option<usize>)>,
     pub holds: Holds<Event>,
+    /// `None` until a walk begins.
+    pub walk: Option<Box<Walk>>,
     pub active_faults: ActiveFaults,
     pub clocks: Vec<Wrong>,
     blocked: Vec<Option<Blocked>>,
@@ -143,11 +148,13 @@ impl TimedTransport {
             awaiting_leader: Vec::new(),
             group_leaders: GroupLeaders::default(),
             ignores_deposed_leaders: false,
+            terms_can_fall: false,
             pending_crashes: vec![None; count],
             outages: vec![Outage::default(); count],
             effective: Vec::new(),
             crashed_nodes: Vec::new(),
             holds: Holds::default(),
+            walk: None,
             active_faults: ActiveFaults::new(processing.is_some()),
             clocks: vec![Wrong::NOTHING; count],
             blocked: vec![None; count],
@@ -155,25 +162,9 @@ impl TimedTransport {
         }
     }
 
-    /// Returns the live node that was elected in the highest term, if it still leads. Ignores leaders of earlier terms
-    /// that have not heard of their successor.
-    pub fn leader(&self) -> Option<NodeId> {
-        let leads = self.leads.iter().position(|term| *term > 0 && *term == self.highest);
-        leads.map(|node| NodeId::new(node as u32))
-    }
-
-    /// Returns the leader and the time since which it has led.
-    pub fn led(&self) -> Option<(NodeId, Nanos)> {
-        self.leader().zip(self.led_since)
-    }
-
-    pub fn last_election(&self) -> Option<Nanos> {
-        self.led_since
-    }
-
-    /// Returns whether a node still leads an earlier term, and the protocol promises to ignore it.
-    pub fn is_ignored(&self, node: NodeId) -> bool {
-        self.ignores_deposed_leaders && (1..self.highest).contains(&self.leads[node.index()])
+    /// Returns the salts of all redraws so far.
+    pub fn salts(&self) -> &[u64] {
+        &self.timer_seed.salts
     }
 
     pub fn schedule(&mut self, at: Nanos, event: FaultEvent) {
@@ -187,17 +178,6 @@ impl TimedTransport {
         }
     }
 
-    fn leads_no_more(&mut self, node: NodeId, now: Nanos) {
-        if self.leads[node.index()] > 0 {
-            // As a candidate, it can disturb the nodes that have ignored it.
-            self.disturbed |= self.is_ignored(node) && self.network.cuts_any();
-            self.leads[node.index()] = 0;
-            if self.leader().is_none() {
-                self.measures.leader(now, false);
-            }
-        }
-    }
-
     /// Changes everything that is drawn from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.timer_seed.salts.push(salt);
@@ -207,6 +187,7 @@ impl TimedTransport {
         self.forwarding.iter_mut().for_each(|forwarding| forwarding.links.rekey(salt));
         self.disks.iter_mut().for_each(|disk| disk.rekey(salt));
         self.timers.iter_mut().for_each(Timers::rekey);
+        self.walk.iter_mut().for_each(|walk| walk.rekey(salt));
     }
 
     /// Records the draw of a timer's length, or replaces it by the length that the scenario wants. Returns the interval
@@ -323,6 +304,11 @@ impl Transport for TimedTransport {
         }
         self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
         self.retry_faults(now);
+    }
+
+    fn resigned(&mut self, now: Nanos, node: NodeId) {
+        self.leads_no_more(node, now);
+        self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
     }
 
     fn add_timer(&mut self, node: NodeId, _: &dyn Debug) {

@@ -37,6 +37,8 @@ pub(crate) struct World<'s> {
     pub agenda: Agenda<'s>,
     /// For each deaf node, the time of the last election that it could hear of.
     pub deaf_since: SortedMap<NodeId, Option<Nanos>>,
+    /// Whether a change of the members has ended the stable period.
+    pub lacks_members: bool,
 }
 
 impl<'s> World<'s> {
@@ -65,6 +67,7 @@ impl<'s> World<'s> {
         let mut transport = TimedTransport::new(setup, family, clients.ids().count() as u32, clients.guest_ops.len());
         transport.client_cuts.pool = clients.pool();
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
+        transport.terms_can_fall = harness.terms_can_fall;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
 
         let cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
@@ -80,6 +83,7 @@ impl<'s> World<'s> {
             clients,
             agenda,
             deaf_since: Default::default(),
+            lacks_members: false,
         }
     }
 

@@ -12,6 +12,11 @@ impl Clients {
         self.clients[id.index()].open.as_ref().map(|open| (open.request, open.op, open.attempts))
     }
 
+    /// Returns the node that has sent the client to the one that it asks now, and forgets it.
+    pub fn take_redirect(&mut self, id: ClientId) -> Option<NodeId> {
+        self.clients[id.index()].open.as_mut()?.redirected_by.take()
+    }
+
     /// Returns the time at which an attempt that begins now expires.
     #[inline]
     pub fn expiry(&self, id: ClientId, now: Nanos) -> Nanos {
@@ -37,7 +42,11 @@ impl Clients {
         if self.is_connection(request.client) {
             return self.connection_timed_out(request.client, now);
         }
-        self.clients[request.client.index()].take_turn(&self.rotation);
+
+        // A client that pauses after an answer has chosen its next node already.
+        if !client.open.as_ref().is_some_and(|open| open.is_pausing) {
+            self.clients[request.client.index()].take_turn(&self.rotation);
+        }
         self.ask_again(request.client, now, self.retries)
     }
 
@@ -74,7 +83,7 @@ impl Clients {
         }
         open.attempts += 1;
         open.asked_at = now;
-        open.redirected = false;
+        (open.redirected, open.is_pausing) = (false, false);
         self.count.retries += 1;
         ClientAction::Ask(client.asks)
     }
@@ -116,7 +125,7 @@ impl Clients {
                     return ClientAction::Rest;
                 }
                 if !client.bound {
-                    client.asks = leader;
+                    (client.asks, open.redirected_by) = (leader, Some(from));
                 }
                 // Follow the first redirect immediately and pause before the next one. Otherwise two nodes that
                 // redirect to each other would keep the client busy without time passing.
@@ -144,8 +153,10 @@ impl Clients {
 
     /// Pauses before the next attempt.
     fn back_off(&mut self, id: ClientId, now: Nanos) -> ClientAction {
-        let client = &self.clients[id.index()];
-        let attempts = client.open.as_ref().expect("only an open operation has attempts").attempts;
+        let client = &mut self.clients[id.index()];
+        let open = client.open.as_mut().expect("only an open operation has attempts");
+        open.is_pausing = true;
+        let attempts = open.attempts;
         let pause = client.wait(id, attempts, self.config.backoff, now, &mut self.draws);
         ClientAction::AskAt(self.in_time(id, now + pause))
     }

@@ -14,8 +14,6 @@ pub(super) struct Open {
     pub(super) kind: usize,
     pub(super) name: &'static str,
     pub(super) begun: Nanos,
-    /// The node that the client has asked first.
-    pub(super) first: NodeId,
     pub(super) deadline: Nanos,
     /// The number of attempts so far. Timeouts and retries carry this number, so outdated ones can be recognized.
     pub(super) attempts: u32,
@@ -25,8 +23,12 @@ pub(super) struct Open {
     pub(super) refused: u32,
     /// The number of answers that were neither a result nor a redirect.
     pub(super) errors: u32,
-    /// Whether the current attempt follows a redirect.
+    /// Whether the current attempt has followed a redirect without a pause.
     pub(super) redirected: bool,
+    /// Whether the latest attempt has been answered, and the client waits before the next.
+    pub(super) is_pausing: bool,
+    /// The node whose redirect has named the one that the client asks.
+    pub(super) redirected_by: Option<NodeId>,
     /// The blockade during which the operation began.
     pub(super) blockade: Option<u64>,
 }

@@ -152,6 +152,12 @@ impl From<Partition> for Fault {
     }
 }
 
+impl From<super::Walk> for Fault {
+    fn from(walk: super::Walk) -> Self {
+        Fault::new(None, Kind::Walk(walk))
+    }
+}
+
 impl From<Hold> for Fault {
     fn from(hold: Hold) -> Self {
         Fault::new(None, Kind::Hold(hold))

@@ -218,6 +218,25 @@ fault_kinds! {
 
     /// The leader hands its role over to another node. If there is no leader, the fault waits for one.
     "transfer" => Transfer(), target: "The node that should lead next. Default: a follower." or "a_follower" {}
+
+    /// Faults are drawn at every arrival of a message. Links fail, nodes crash, messages are late, and any earlier
+    /// message can arrive again. The walk also decides when clients begin an operation.
+    "walk" => Walk(pace: Nanos) {
+        /// The time to which outages and delays are scaled, such as the election timeout.
+        pace: Nanos,
+        /// Whether only single messages get lost, and none is late.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        in_time: bool,
+        /// Whether links lose nothing.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        no_loss: bool,
+        /// Whether no message arrives twice.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        no_duplicates: bool,
+        /// Whether no node crashes.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        no_crashes: bool,
+    }
 }
 
 fn a_follower() -> Target {
@@ -261,6 +280,7 @@ impl Kind {
                 format!("heal {subject}{}{peer}", if *one_way { "->" } else { " " })
             }
             Kind::Transfer(_) => format!("transfer leadership to {subject}"),
+            Kind::Walk(_) => "walk".to_owned(),
             Kind::Request(Request { op }) => format!("request {subject} {op}"),
             Kind::Plant(Plant { bugs }) if bugs.is_empty() => format!("plant no bugs on {subject}"),
             Kind::Plant(Plant { bugs }) => format!("plant {} on {subject}", bugs.join(", ")),
@@ -276,6 +296,7 @@ impl Fault {
             Kind::Slow(slow) if slow.takes.max == Nanos::ZERO => {
                 Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))
             }
+            Kind::Walk(walk) => check_interval(walk.pace, run_for).map_err(|why| ("pace", why)),
             Kind::Degrade(degrade) if degrade.network.is_empty() => {
                 Err(("network", "the object is empty: expected at least one key".to_owned()))
             }
@@ -335,6 +356,7 @@ impl Fault {
             Kind::Crash(crash) if is_forever && (crash.disk == RestartDisk::Empty || !crash.config.is_empty()) => {
                 "found `forever`, expected a time: `disk` and `config` act at the restart"
             }
+            Kind::Walk(_) if is_forever => "a walk ends with the faults: leave `for` out, or give it a time",
             Kind::Hold(_) if is_forever => "messages that are held forever are lost: use `partition`",
             Kind::Partition(_) | Kind::Degrade(_) if is_forever => match self.shape() {
                 None => "not all links can stay faulty forever: add a `shape`",

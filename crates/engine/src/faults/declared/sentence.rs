@@ -124,7 +124,7 @@ impl Fault {
                 head(kind, bugs, &["target", "bugs"])
             }
             Kind::Transfer(_) => head(kind, format!("leadership to {nodes}"), &["target"]),
-            Kind::Plant(_) | Kind::Action(_) => None,
+            Kind::Plant(_) | Kind::Action(_) | Kind::Walk(_) => None,
             _ => head(kind, nodes, &["target"]),
         }
     }

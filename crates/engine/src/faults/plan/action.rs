@@ -3,7 +3,7 @@
 use super::draw::{Occurrence, part};
 use super::{Links, Remains, Window};
 use crate::faults::crash_point::CrashPoint;
-use crate::faults::declared::{ClockChange, Crash, Damage, Failpoint, Heal, Kind, Unsynced};
+use crate::faults::declared::{ClockChange, Crash, Damage, Failpoint, Heal, Kind, Unsynced, Walk};
 use splitbrain_core::interned::intern;
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
@@ -65,6 +65,8 @@ pub enum Action {
     Leave,
     /// Asks the leader to hand its role over to the node.
     Transfer,
+    /// Begins a walk.
+    Walk(Walk),
 }
 
 impl Action {
@@ -120,6 +122,7 @@ impl Action {
             Kind::Join(_) => Action::Join,
             Kind::Leave(_) => Action::Leave,
             Kind::Transfer(_) => Action::Transfer,
+            Kind::Walk(walk) => Action::Walk(walk.clone()),
         }
     }
 

@@ -90,6 +90,9 @@ impl Disks {
         let is_emptied = crash.disk == RestartDisk::Empty && self.may_lose(world, by, node);
         if is_emptied {
             world.nodes.empty_disk(node, &mut world.cluster);
+            if let Some(change) = world.harness.on_new_disk {
+                world.nodes.configure(node, change, &mut world.cluster);
+            }
         }
         let change = Value::Object(crash.config.clone()).to_string();
         let is_changed = !crash.config.is_empty() && world.nodes.configure(node, &change, &mut world.cluster);

@@ -177,6 +177,7 @@ impl Injector {
             Action::Join => self.membership.join(world, by, nodes),
             Action::Leave => self.membership.leave(world, by, nodes),
             Action::Transfer => nodes.iter().for_each(|successor| transfers::transfer(world, by, *successor)),
+            Action::Walk(rules) => world.begin_walk(by, &rules),
             Action::Arm(_) => unreachable!("a failpoint waits for its call"),
         }
     }
@@ -198,6 +199,7 @@ impl Injector {
         world.transport.redeliver(world.cluster.now, released);
         world.transport.network.unchange(planned);
         self.degrades.end(planned);
+        world.end_walk(Some(planned));
         world.clients.untested.retain(|by| *by != planned);
         link_faults::heal_clients(world, planned);
 

@@ -17,6 +17,7 @@ pub mod node_faults;
 mod repairs;
 mod targets;
 mod transfers;
+pub mod walk;
 
 pub(super) use {agenda::Agenda, crashes::Outage, inject::Injector};
 pub(super) use {blockade::Blockade, degrades::Degrades, disks::Disks, lasting::Lasting};

@@ -88,8 +88,11 @@ impl ScriptedRun {
         if is_early && !self.transport.timers_are_free {
             return Err(Unexpired::Before(due));
         }
-        self.cluster.is_timeless |= is_early;
         timers.remove(&timer);
+        if is_early && !std::mem::replace(&mut self.cluster.is_timeless, true) {
+            let (name, now) = (self.transport.names.text(timer), self.cluster.now);
+            self.transport.early_timer = Some(format!("`fire {node} {name}` at {now}, although it is set to {due}"));
+        }
         self.nodes.fire(node, id, &mut self.cluster, &mut self.transport);
         Ok(())
     }

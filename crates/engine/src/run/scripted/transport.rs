@@ -46,6 +46,8 @@ pub(in crate::run) struct ScriptedTransport {
     pub clock_was_read: bool,
     /// Whether a timer may expire before its time. A schedule decides about that freely.
     pub timers_are_free: bool,
+    /// The first timer that has, in words.
+    pub early_timer: Option<String>,
     /// The step in which each message was sent. Recorded only for [`subset`](crate::run::subset).
     pub origins: Option<Origins>,
     pub cuts: Vec<(Vec<NodeId>, Vec<NodeId>)>,
@@ -65,6 +67,7 @@ impl ScriptedTransport {
             clocks: vec![Clock::TRUE; nodes as usize],
             clock_was_read: false,
             timers_are_free: true,
+            early_timer: None,
             origins: None,
             cuts: Vec::new(),
             traffic: Traffic::default(),
