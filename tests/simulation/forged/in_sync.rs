@@ -88,7 +88,10 @@ fn reads() -> Cases {
             &["n3", "c1#1", "not in sync in t1"],
             run(json!({}), &[1, 2], [line("request n3 c1#1 get k1"), step(3, [adopts(1), empty()])]),
         ),
-        Case::new("replies-match-model", &["n1", "c1#1", "i2 of t2"], run(json!({}), &[1, 2], replaced)),
+        Case {
+            except: &["no-deposed-reads"],
+            ..Case::new("replies-match-model", &["n1", "c1#1", "i2 of t2"], run(json!({}), &[1, 2], replaced))
+        },
     ]
 }
 

@@ -57,7 +57,16 @@ use words::{
 
 fn replicated_log() -> BTreeSet<&'static str> {
     let mut covered = judged(|| {
-        let all = [elections(), logs(), completeness(), commitment(), application(), beyond::cases(), slots::members()];
+        let all = [
+            elections(),
+            logs(),
+            completeness(),
+            commitment(),
+            application(),
+            beyond::cases(),
+            slots::members(),
+            deposed(),
+        ];
         all.into_iter().flatten().collect()
     });
     covered.insert(store_histories::lost_write::<ReplicatedLog>());
@@ -77,6 +86,13 @@ fn every_invariant_of_echo_is_violated_by_its_own_forgery() {
 #[test]
 fn every_generic_invariant_is_violated_by_its_own_forgery() {
     assert_eq!(judged(generic), names(GENERIC));
+}
+
+/// No client sees either mistake.
+fn deposed() -> Vec<Case<ReplicatedLog>> {
+    let read = vec![line("request n1 c1#1 get k1"), step(1, [done(request(1, 1), Reply::Value(Vec::new()))])];
+    let moves = [election(1, 1, &[2]), election(2, 2, &[3]), read].into_iter().flatten().collect();
+    vec![Case::new("no-deposed-reads", &["n1", "c1#1", "t1", "t2"], moves), slots::deposed()]
 }
 
 fn elections() -> Vec<Case<ReplicatedLog>> {
@@ -364,10 +380,13 @@ fn an_honest_story_asks_every_invariant() {
         step(1, [Act::Send(0, Some(LogFact::Elected { term: Term(1) }))]),
         step(1, [beyond::compacts(1, 1, 9), appends(2, noop(1)), appends(3, beyond::members(1, &[1, 2, 3], &[]))]),
         step(1, [commits(1, 1, 1)]),
+        line("request n1 c2#1 get k1"),
+        step(1, [done(request(2, 1), Reply::Value(vec![Element(5)]))]),
     ]);
     let summary = stage(3, true, moves, &[]);
     assert_eq!(violated(&summary), None);
-    // This check applies only to protocols with independent slots. Others store the configuration in the log.
-    let idle = summary.checked.iter().filter(|(name, times)| *times == 0 && *name != "settled-configuration");
+    // These checks apply only to protocols with independent slots.
+    let of_slots = ["settled-configuration", "no-deposed-proposals"];
+    let idle = summary.checked.iter().filter(|(name, times)| *times == 0 && !of_slots.contains(name));
     assert_eq!(idle.collect::<Vec<_>>(), Vec::<&(&str, u64)>::new(), "never asked");
 }

@@ -364,7 +364,7 @@ fn the_ledger_judges_as_the_plainest_judge_does() {
     for seed in 0..40_000 {
         *first.entry(both_say(seed, &Log::new())).or_default() += 1;
     }
-    // The random runs contain no replies, snapshots or changes of members.
+    // The random runs contain no replies, snapshots, slots or changes of members.
     let untold = [
         "replies-match-model",
         "snapshot-is-committed",
@@ -372,6 +372,8 @@ fn the_ledger_judges_as_the_plainest_judge_does() {
         "settled-configuration",
         "removed-leader-resigns",
         "newcomers-caught-up",
+        "no-deposed-reads",
+        "no-deposed-proposals",
         "linearizable",
     ];
     for invariant in ReplicatedLog::INVARIANTS.iter().filter(|invariant| !untold.contains(&invariant.name)) {

@@ -57,8 +57,9 @@ fn every_check_is_seen_to_fail() {
 
             // A log inside another protocol brings the whole table of its family, but no client reads from it.
             // `hunts.rs` shows that a check which a protocol lists as inapplicable is never made there.
-            let is_of_inner_log = check.name == "replies-match-model"
-                && entry.inapplicable_checks.contains(&check.name)
+            // Its oracle also makes the checks of deposed leaders, if a scenario names them.
+            let is_unread = check.name == "replies-match-model" && entry.inapplicable_checks.contains(&check.name);
+            let is_of_inner_log = (is_unread || check.name.starts_with("no-deposed-"))
                 && in_family["replicated-log"].contains(check.name);
 
             if !failed.contains(check.name) && !is_of_inner_log {

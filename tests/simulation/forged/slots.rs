@@ -34,6 +34,18 @@ fn begun(moves: impl IntoIterator<Item = LogMove>) -> Vec<LogMove> {
     first.into_iter().chain(moves).collect()
 }
 
+/// n1 leads t1, learns what t2 has chosen, and proposes again.
+pub fn deposed() -> Case<ReplicatedLog> {
+    let moves = vec![
+        step(1, [adopts(1), votes(1, 1), elected(1)]),
+        step(3, [adopts(2), votes(2, 2)]),
+        step(2, [adopts(2), votes(2, 2), elected(2), accepts(1, noop(2))]),
+        step(3, [accepts(1, noop(2))]),
+        step(1, [decides(1, noop(2)), accepts(2, noop(1))]),
+    ];
+    Case::new("no-deposed-proposals", &["n1", "t1", "t2", "i1"], moves)
+}
+
 /// Cases with changes of members.
 pub fn members() -> Vec<Case<ReplicatedLog>> {
     // In the second slot, n1 and n2 choose that n3 decides from the fourth slot onwards. In the third slot they choose

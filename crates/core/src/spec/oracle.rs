@@ -110,6 +110,12 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
         let _ = survivors;
         Backlog::default()
     }
+    /// Names something that the cluster should have finished, if all nodes have been calm for the protocol's
+    /// [`due_bound`](crate::node::Protocol::due_bound). Unlike quiescence, this must hold while clients work.
+    #[doc(hidden)]
+    fn unfinished(&self) -> Option<String> {
+        None
+    }
 }
 
 /// Reads the configuration of a protocol for an oracle or a generator.
@@ -233,6 +239,13 @@ impl CheckResults {
     #[doc(hidden)]
     pub fn is_excepted(&self, name: &str) -> bool {
         self.except.iter().any(|excepted| excepted == name)
+    }
+
+    /// Returns whether the invariant at this index counts.
+    #[doc(hidden)]
+    #[inline]
+    pub fn is_on(&self, place: usize) -> bool {
+        self.counters[place].enabled
     }
 
     /// Runs the checks of another family inside an oracle, without counting them. Returns the first violation: the

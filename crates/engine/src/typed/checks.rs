@@ -261,6 +261,10 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
         self.oracle.backlog(survivors)
     }
 
+    fn unfinished(&self) -> Option<String> {
+        self.oracle.unfinished()
+    }
+
     fn begin_story(&mut self, setting: &Setting) {
         self.narrator = Some(F::narrator(setting));
     }

@@ -166,7 +166,12 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             transport.on_failpoint(cluster.now);
         }
         cluster.judge.handler_ended();
-        if cluster.chronicle.is_some() && self.members[id.index()].node.as_ref().is_some_and(|node| !node.may_lead()) {
+        let member = &mut self.members[id.index()];
+        let may_lead = member.node.as_ref().is_none_or(|node| node.may_lead());
+        if N::Family::HAS_LEADERS && std::mem::replace(&mut member.may_lead, may_lead) && !may_lead {
+            transport.resigned(cluster.now, id);
+        }
+        if cluster.chronicle.is_some() && !may_lead {
             cluster.narrate_follower(id);
         }
         if cluster.is_recording() {

@@ -41,6 +41,8 @@ pub(super) struct Member<N: Node> {
     pub stable: N::Stable,
     /// The number of its configuration.
     pub config: usize,
+    /// What [`Node::may_lead`] said after its last step.
+    pub may_lead: bool,
     pub disk: Disk<N>,
     pub timers: TimerNames<N::Timer>,
 }
@@ -52,7 +54,14 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let mut members = Vec::new();
         for id in NodeId::all(layout.nodes) {
             let (config, disk) = (settings.first(id), Disk::new(layout.immediate));
-            members.push(Member { node: None, stable: N::Stable::default(), config, disk, timers: TimerNames::new() });
+            members.push(Member {
+                node: None,
+                stable: N::Stable::default(),
+                config,
+                may_lead: false,
+                disk,
+                timers: TimerNames::new(),
+            });
         }
         let twins = layout.twins.then(|| Twins::new(layout.nodes));
         Typed { settings, members, messages: Messages::new(), ledger, checks, effects: Vec::new(), twins }

@@ -100,6 +100,11 @@ impl Elections {
         self.nodes[node.index()].leads
     }
 
+    /// Returns the highest term that has had a leader.
+    pub fn highest(&self) -> Term {
+        self.leaders.last_key_value().map_or(Term(0), |(term, _)| *term)
+    }
+
     /// Returns the most recently elected leader by term, if it is still the leader.
     pub fn newest(&self) -> Option<(NodeId, Term)> {
         let (term, node) = self.leaders.last_key_value()?;

@@ -1,6 +1,5 @@
 //! Terms, indexes, entries and facts of the family.
 
-use crate::quorum_core::majority_and_rest;
 pub use crate::replicated_log::entry::{Command, Entry, Index, Term};
 use crate::replicated_log::invariants::INVARIANTS;
 use crate::replicated_log::{Configuration, LogOracle, NodeSet};
@@ -252,22 +251,12 @@ impl FamilySpec for ReplicatedLog {
         }
     }
 
-    /// A majority of all nodes. If members change, all members of every configuration that may be needed. If a service
-    /// outside of the log decides on the members, all nodes.
     fn suffice(oracle: &LogOracle, nodes: &[bool]) -> bool {
-        if oracle.needs_all() {
-            return nodes.iter().all(|node| *node);
-        }
-        let all: Vec<NodeId> = NodeId::all(nodes.len() as u32).collect();
-        let configurations = oracle.configurations(&all);
-        let majority = nodes.iter().filter(|node| **node).count() > nodes.len() / 2;
-        let has_all = |configuration: &Configuration| configuration.members().nodes().all(|node| nodes[node.index()]);
-        if configurations.is_empty() { majority } else { configurations.iter().all(has_all) }
+        oracle.suffice(nodes)
     }
 
     fn is_voter(oracle: &LogOracle, node: NodeId) -> bool {
-        let all: Vec<NodeId> = NodeId::all(oracle.nodes()).collect();
-        oracle.configurations(&all).iter().all(|configuration| configuration.votes(node))
+        oracle.is_voter(node)
     }
 
     fn obligation(fact: &LogFact) -> Option<Obligation> {
@@ -296,25 +285,8 @@ impl FamilySpec for ReplicatedLog {
         }
     }
 
-    /// Draws a majority or more, and adds the nodes that are needed for a quorum of every current configuration.
-    ///
-    /// If the members change during the run, all nodes survive. Further changes may follow after the faults, and a
-    /// leader may already use a configuration that is not on any disk yet, so any node may be needed.
     fn survivors(oracle: &LogOracle, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
-        let (mut all, rest) = majority_and_rest(nodes, lost, draws);
-        if oracle.members_change() {
-            all.extend(rest);
-            return all;
-        }
-        for configuration in oracle.configurations(&all) {
-            let needed = rest.iter().filter(|node| configuration.votes(**node));
-            for node in needed {
-                if !configuration.is_quorum(|member| all.contains(&member)) && !all.contains(node) {
-                    all.push(*node);
-                }
-            }
-        }
-        all
+        oracle.survivors(nodes, lost, draws)
     }
 
     fn finds_nothing(reply: &Reply) -> bool {

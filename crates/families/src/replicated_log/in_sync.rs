@@ -6,6 +6,7 @@ use crate::replicated_log::early::EarlyReplies;
 use crate::replicated_log::failover::{self, Detectors, Replacement};
 use crate::replicated_log::invariants::place;
 use crate::replicated_log::logs::Logs;
+use crate::replicated_log::spares::Spares;
 use crate::replicated_log::{Command, Entry, Index, LogFact, NodeSet, Term};
 use crate::store::{Op, Reply};
 use serde::Deserialize;
@@ -54,6 +55,7 @@ pub(super) struct InSync {
     terms: Vec<Term>,
     early: EarlyReplies,
     detectors: Option<Detectors>,
+    pub spares: Spares,
 }
 
 impl InSync {
@@ -64,7 +66,13 @@ impl InSync {
             terms: vec![Term(0); nodes as usize],
             early: EarlyReplies::default(),
             detectors: rules.failover.map(|rules| Detectors::new(rules, nodes)),
+            spares: Spares::default(),
         }
+    }
+
+    /// Returns the members of the latest view that has begun.
+    pub fn latest_members(&self) -> Option<NodeSet> {
+        self.views.last_key_value().map(|(_, view)| view.members)
     }
 
     /// Handles the arrival of a request.
@@ -105,6 +113,16 @@ impl InSync {
                 results.check(place::COMMITTED_IS_DURABLE, self.is_in_later_views(claim, disks));
             }
             _ => self.annotation(node, fact, results),
+        }
+
+        match (fact, self.views.last_key_value()) {
+            (LogFact::Pinged { server, .. }, _) => self.spares.add_server(server),
+            (LogFact::Ticked { .. }, Some((_, view))) if view.primary == node => {
+                self.spares.ticked(view.members, disks.logs.last(node), disks.committed.last(), |server| {
+                    disks.logs.last(server)
+                });
+            }
+            _ => {}
         }
     }
 

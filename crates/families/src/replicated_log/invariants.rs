@@ -23,6 +23,8 @@ pub(super) mod place {
     pub const SETTLED_CONFIGURATION: usize = 16;
     pub const REMOVED_LEADER_RESIGNS: usize = 17;
     pub const NEWCOMERS_CAUGHT_UP: usize = 18;
+    pub const NO_DEPOSED_READS: usize = 19;
+    pub const NO_DEPOSED_PROPOSALS: usize = 20;
 }
 
 /// The invariants, in the order of their indexes.
@@ -129,5 +131,17 @@ pub(super) const INVARIANTS: &[Invariant] = &[
         "a leader adds nodes to the voters with a joint configuration only after their logs contain the previous \
          configuration",
         "Ongaro's thesis 2014, section 4.2.1 (new servers catch up before they vote)",
+    ),
+    invariant(
+        "no-deposed-reads",
+        "a leader answers no read that bypasses the log if a later leader was elected before the read arrived; this \
+         demands more than linearizability, so it counts only in a swarm, or if a scenario names it",
+        "Ongaro's thesis 2014, section 6.4",
+    ),
+    invariant(
+        "no-deposed-proposals",
+        "with independent slots, a leader proposes nothing more once it has learned of a slot that a later term has \
+         filled; clients need not notice, so it counts only in a swarm, or if a scenario names it",
+        "van Renesse & Altınbüken 2015, section 2.4 (preemption)",
     ),
 ];

@@ -20,6 +20,7 @@
 mod applied;
 mod committed;
 mod configuration;
+mod deposed;
 mod deprecated;
 mod early;
 mod elections;
@@ -36,6 +37,7 @@ mod oracle;
 mod picture;
 mod reads;
 mod slots;
+mod spares;
 mod story;
 
 pub use configuration::{Configuration, NodeSet};

@@ -1,9 +1,12 @@
 //! The oracle of the family: it passes each fact to the checks that need it.
 
 mod losses;
+mod slots;
+mod survivors;
 
 use crate::replicated_log::applied::Applied;
 use crate::replicated_log::committed::{Claim, Committed};
+use crate::replicated_log::deposed::Deposed;
 use crate::replicated_log::elections::Elections;
 use crate::replicated_log::in_sync::{Disks, InSync, Rules};
 use crate::replicated_log::invariants::place;
@@ -13,6 +16,7 @@ use crate::replicated_log::{Command, Configuration, Entry, Index, LogFact, Repli
 use crate::store::{Op, Reply};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_setting};
+use survivors::Wishes;
 
 /// The memory of all checks of the family.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -24,8 +28,9 @@ pub struct LogOracle {
     applied: Applied,
     /// Nodes whose disks have lost synced records. A leader may still believe that they have them.
     lost: SortedSet<NodeId>,
-    /// Whether the configuration of the scenario permits membership changes.
-    may_change: bool,
+    /// The members that an administrator may want. `None` if the configuration of the scenario permits no changes.
+    wishes: Option<Wishes>,
+    deposed: Deposed,
     /// The last committed index when the current time limit began, after the faults.
     due: Index,
     /// The last index in any log when the first of these time limits began.
@@ -43,7 +48,8 @@ impl Oracle<ReplicatedLog> for LogOracle {
             committed: Committed::new(nodes),
             applied: Applied::default(),
             lost: SortedSet::new(),
-            may_change: false,
+            wishes: None,
+            deposed: Deposed::default(),
             due: Index(0),
             end: None,
             in_sync: None,
@@ -51,7 +57,7 @@ impl Oracle<ReplicatedLog> for LogOracle {
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
-        self.may_change = read_setting::<Option<serde_json::Value>>(config, "membership").is_some();
+        self.wishes = Wishes::of(config);
         if read_setting::<Option<String>>(config, "quorums").as_deref() == Some("all") {
             self.committed.need_all();
         }
@@ -61,14 +67,23 @@ impl Oracle<ReplicatedLog> for LogOracle {
         self.in_sync = rules.map(|rules| Box::new(InSync::new(rules, self.committed.nodes())));
     }
 
+    fn reconfigured(&mut self, _: NodeId, change: &str) {
+        if let (Some(wishes), Ok(change)) = (&mut self.wishes, serde_json::from_str(change)) {
+            wishes.add(&change);
+        }
+    }
+
     // The caller knows the kind of the event, so only one call remains.
     #[inline(always)]
     fn observe(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) {
         match *seen {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
-            Observed::Asked(request, op) => self.asked(request, op),
+            Observed::Asked(request, op) => self.asked(request, op, results),
             Observed::Answered(node, request, Outcome::Done(reply)) => {
                 results.check(place::REPLIES_MATCH_MODEL, self.answered(node, request, reply));
+                if self.deposed.has_reads() {
+                    self.read_answered(node, request, results);
+                }
             }
             Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
             Observed::Crashed(node) => self.crashed(node),
@@ -119,6 +134,10 @@ impl Oracle<ReplicatedLog> for LogOracle {
         let unseen = members().map(|node| self.committed.departs(node, &self.logs)).max();
         Backlog { missing: lags.chain(open).sum(), unseen: unseen.unwrap_or(0) }
     }
+
+    fn unfinished(&self) -> Option<String> {
+        self.in_sync.as_ref()?.spares.overdue()
+    }
 }
 
 impl LogOracle {
@@ -128,36 +147,10 @@ impl LogOracle {
         self.committed.known_to(survivors, members, index)
     }
 
-    /// Returns the configurations that may still be needed: the last committed one, and later ones in any log. For logs
-    /// with independent slots, these are the configurations of all slots after the highest commit index among the given
-    /// nodes.
-    pub(super) fn configurations(&self, among: &[NodeId]) -> Vec<Configuration> {
-        if self.slots.are_used() {
-            let known = among.iter().map(|node| self.committed.reached(*node).0).max();
-            return self.slots.configurations_from(known.unwrap_or_default().next());
+    fn asked(&mut self, request: RequestId, op: &Op, results: &CheckResults) {
+        if matches!(op, Op::Get(_)) && results.is_on(place::NO_DEPOSED_READS) {
+            self.deposed.read_arrives(request, self.elections.highest());
         }
-        let nodes = self.committed.nodes();
-        let open = NodeId::all(nodes).flat_map(|node| self.logs.configurations(node));
-        let open = open.filter(|(at, _)| *at > self.committed.last()).map(|(_, configuration)| *configuration);
-        self.applied.configuration().into_iter().chain(open).collect()
-    }
-
-    pub(super) fn nodes(&self) -> u32 {
-        self.committed.nodes()
-    }
-
-    /// Whether an entry must be on all voters before it is committed.
-    pub(super) fn needs_all(&self) -> bool {
-        self.committed.needs_all()
-    }
-
-    /// Returns whether the members have changed or may change. If so, nobody knows which nodes will be needed after the
-    /// faults.
-    pub(super) fn members_change(&self) -> bool {
-        self.may_change || self.logs.members_change() || self.slots.members_change()
-    }
-
-    fn asked(&mut self, request: RequestId, op: &Op) {
         if let Some(in_sync) = &mut self.in_sync {
             if matches!(op, Op::Get(_)) && in_sync.confirms_reads() {
                 self.applied.publish();
@@ -165,6 +158,14 @@ impl LogOracle {
             in_sync.asked(request, *op);
         }
         self.applied.asked(request, op);
+    }
+
+    fn read_answered(&self, node: NodeId, request: RequestId, results: &mut CheckResults) {
+        let bypasses_log = self.applied.read_must_include(request).is_some();
+        let own = self.elections.leads(node).filter(|_| bypasses_log);
+        if let Some(verdict) = own.and_then(|own| self.deposed.answered(node, own, request)) {
+            results.check(place::NO_DEPOSED_READS, verdict);
+        }
     }
 
     /// Checks a reply. A primary that answers early is compared with its own log, and not with the committed one.
@@ -207,6 +208,7 @@ impl LogOracle {
             }
             LogFact::Accepted { index, entry } => self.accepted(node, index, entry, results),
             LogFact::Decided { index, entry } => {
+                self.learned(node, index, results);
                 results.check(place::LOG_MATCHING, self.logs.know(node, index, entry));
                 results.check(place::STATE_MACHINE_SAFETY, self.slots.decided(node, index, entry));
             }
@@ -268,6 +270,7 @@ impl LogOracle {
     /// kept after the snapshot fit to it.
     fn installed(&mut self, node: NodeId, (index, entry_term): (Index, Term), kept: bool, results: &mut CheckResults) {
         if self.slots.are_used() {
+            self.learned(node, index, results);
             return self.slots.install(node, index);
         }
         let before = self.logs.last(node);
@@ -350,43 +353,6 @@ impl LogOracle {
             results.check(place::LEADER_COMPLETENESS, Committed::complete_already(claim, newest, &self.logs));
         }
         self.committed.extend(claim, &self.logs);
-        self.applied.catch_up(&self.committed, &self.logs);
-    }
-    /// Checks an entry that a node has accepted in a slot.
-    fn accepted(&mut self, node: NodeId, index: Index, entry: Entry, results: &mut CheckResults) {
-        let (_, ever) = self.committed.reached(node);
-        results.check(place::COMMITTED_NEVER_TRUNCATED, self.slots.kept(node, index, entry, ever));
-        results.check(place::TERM_MONOTONE, self.elections.accepts(node, entry.term));
-        results.check(place::LOG_MATCHING, self.logs.know(node, index, entry));
-        if let Some(settled) = self.slots.settled(node, index, entry) {
-            results.check(place::SETTLED_CONFIGURATION, settled);
-        }
-        let verdicts = self.slots.accepted(node, index, entry);
-        results.check(place::LOG_TERMS_MONOTONE, verdicts.monotone);
-        results.check(place::LEADER_COMPLETENESS, verdicts.complete);
-    }
-
-    /// Checks each slot that a node considers committed.
-    fn commit_slots(&mut self, claim: Claim, results: &mut CheckResults) {
-        let (before, _) = self.committed.reached(claim.node);
-        results.check(place::COMMIT_MONOTONE, self.committed.advanced(claim));
-        // One slot after the end of every log is enough to find the mistake.
-        let last = claim.index.min(self.logs.furthest().next());
-        // Most slots are already committed, and the node holds what is chosen there.
-        let agreed = self.slots.agreed(claim.node).min(last).min(self.committed.last()).max(before);
-        for check in [place::COMMIT_WITHIN_LOG, place::STATE_MACHINE_SAFETY, place::COMMITTED_IS_DURABLE] {
-            results.met(check, agreed.0 - before.0);
-        }
-        for index in (agreed.0..last.0).map(|earlier| Index(earlier + 1)) {
-            let [within, agrees, durable] = self.slots.committed(claim.node, index);
-            results.check(place::COMMIT_WITHIN_LOG, within);
-            results.check(place::STATE_MACHINE_SAFETY, agrees);
-            results.check(place::COMMITTED_IS_DURABLE, durable);
-            let entry = self.slots.chosen(index).or_else(|| self.slots.held(claim.node, index));
-            if let (Some(entry), true) = (entry, index > self.committed.last()) {
-                self.committed.extend_by(claim, entry.term);
-            }
-        }
         self.applied.catch_up(&self.committed, &self.logs);
     }
 }

@@ -110,6 +110,9 @@ impl FileOracle {
 
         let applied = master.applied;
         let Some(open) = self.requests.get_mut(&request) else { return };
+
+        // Only a shadow may lag. A master that has been replaced must not answer.
+        let applied = if is_shadow { applied } else { applied.max(open.index) };
         open.consulted = Some(open.consulted.map_or(applied, |other| other.min(applied)));
     }
 }

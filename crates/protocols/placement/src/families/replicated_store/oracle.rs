@@ -224,7 +224,10 @@ impl StoreOracle {
         match fact {
             StoreFact::Served { key, ring, .. } => _ = self.served.insert((*ring, *key, node)),
             StoreFact::Collected { key, found, .. } => {
-                let ring = self.tables.adopted(node);
+                let (ring, reads) = (self.tables.adopted(node), self.rules.reads);
+                results.require(place::OWNERS_SERVE, self.writes_back || found.len() as u32 >= reads, || {
+                    format!("{node} read {key} from {} of {reads} owners under {ring}", found.len())
+                });
                 for (owner, _) in found {
                     results.require(place::OWNERS_SERVE, self.served.contains(&(ring, *key, *owner)), || {
                         format!("{node} counted a copy of {key} from {owner}, which has not served it under {ring}")
