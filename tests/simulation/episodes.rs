@@ -90,7 +90,7 @@ fn episodes_keep_the_assumptions_of_features() {
 
     let replays = |fault: &Value| fault["network"]["replay"].is_object();
     assert!(count("", &replays) > 20);
-    assert_eq!(count("one-by-one", &replays), 0);
+    assert!(count("one-by-one", &replays) > 0, "small batches assume nothing");
 }
 
 /// This feature assumes that no live server is ever suspected.

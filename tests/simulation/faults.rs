@@ -36,6 +36,7 @@ const EFFECTS: &[(&str, &str, &str)] = &[
     ("join", "members {n1,n2}]", "fact Elected"),
     ("leave", "members {n1}]", "fact Elected"),
     ("transfer", "fact Elected { term: t2 }", "fact Elected"),
+    ("walk", "0.110000000  n1 c1#3 asks: 3", "0.040000000  c1#1 is done: 1"),
     ("slow", "0.110000000  c2#1 is done: 2", "0.040000000  c2#1 is done: 2"),
     ("partition", "0.020000000  n1 <x n2 Say#1: the link is cut", "0.040000000  c1#1 is done: 1"),
     ("partition-one-way", "n1 -> n2 Heard#1 { request: c1#1 } (cut off)", "0.040000000  c1#1 is done: 1"),

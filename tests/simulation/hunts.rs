@@ -14,8 +14,12 @@ fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {
 /// Returns the swarms of `splitbrain hunt PROTOCOL`.
 fn candidates(entry: &Entry) -> Vec<Candidate> {
     let mut candidates = Vec::new();
-    let episodes = (!entry.not_under.contains(&"default")).then_some("episodes");
-    for plan in entry.plans().iter().map(|plan| plan.name).chain(episodes) {
+    let features = (entry.features)();
+    let is_asked_for = |plan: &&str| features.iter().any(|feature| feature.tested_by.contains(plan));
+    let is_wanted =
+        |plan: &&str| !entry.not_under.contains(plan) && (!entry.not_under.contains(&"default") || is_asked_for(plan));
+    let added = ["dead-node", "dead-link", "episodes", "walk"].into_iter().filter(is_wanted);
+    for plan in entry.plans().iter().map(|plan| plan.name).chain(added) {
         let swarm = entry.sizes.iter().find_map(|nodes| entry.swarm(scenario(entry, *nodes, plan)).ok());
         candidates.extend(swarm.map(|swarm| Candidate { plan: plan.to_owned(), swarm }));
     }

@@ -22,7 +22,7 @@ fn every_plan_fits_raft() {
         assert!(!plan.about.is_empty() && !plan.source.is_empty(), "{}", plan.name);
         assert!(plan.name.chars().all(|c| c.is_ascii_lowercase() || c == '-'), "{}", plan.name);
     }
-    assert_eq!(plans().len(), 46, "three general plans, 42 with a single pattern, and the grammar");
+    assert_eq!(plans().len(), 49, "three general plans, 44 with a single pattern, the grammar and the walk");
 }
 
 /// The shortest election timeout is 150 ms, so `1.5T` is 225 ms.

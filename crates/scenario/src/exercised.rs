@@ -4,8 +4,10 @@
 use crate::swarm::{Swarm, merge};
 use crate::{Name, Runnable};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use splitbrain_core::node::{Feature, Nanos};
 use splitbrain_engine::observe::summary::Summary;
+use splitbrain_engine::overrides::Redraw;
 
 /// The maximum number of runs that are repeated without a feature, to see whether it makes a difference.
 const COMPARISONS_MAX: usize = 16;
@@ -35,7 +37,8 @@ struct Tracked {
 struct Sample {
     plan: usize,
     seed: u64,
-    quiet: Option<Nanos>,
+    /// The overrides that the hunt has added.
+    further: Vec<String>,
     digest: String,
 }
 
@@ -58,23 +61,28 @@ pub struct Signs {
     checked: Vec<(Name, bool)>,
     /// The facts, checks and counters that have occurred.
     seen: Vec<Name>,
-    /// Whether the run is simply the run of its seed.
+    /// Whether the run is that of its seed with the following overrides. Earlier releases had runs that were not.
     is_plain: bool,
     /// The value of `workload.quiet`, which a hunt can add to that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     quiet: Option<Nanos>,
+    /// The overrides of a guided walk.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    detour: Vec<String>,
 }
 
 impl Signs {
     /// Collects the signs that a run of a drawn scenario shows.
     pub fn of(drawn: &dyn Runnable, summary: &Summary) -> Self {
         let scenario = drawn.scenario();
+        let run = &scenario.file.run;
         let counts = summary.reached.iter().chain(&summary.checked).chain(&summary.counted);
         Signs {
             features: scenario.drawn.iter().flatten().copied().map(Name).collect(),
             checked: summary.checked.iter().map(|(name, count)| (Name(name), *count > 0)).collect(),
             seen: counts.filter(|(_, count)| *count > 0).map(|(name, _)| Name(name)).collect(),
-            is_plain: scenario.file.run.redraw.is_empty(),
+            is_plain: true,
+            detour: if run.redraw.is_empty() { Vec::new() } else { detour(&run.redraw, run.length).into() },
             quiet: scenario.file.workload.quiet,
         }
     }
@@ -131,7 +139,8 @@ impl Exercised {
                 tracked.missing.retain(|sign| !signs.seen.contains(&Name(sign)));
                 tracked.has_acted = tracked.missing.is_empty();
             } else if signs.is_plain && tracked.samples.len() < COMPARISONS_MAX {
-                tracked.samples.push(Sample { plan, seed, quiet: signs.quiet, digest: digest.to_owned() });
+                let further = signs.quiet.map(quiet_clients).into_iter().chain(signs.detour.clone()).collect();
+                tracked.samples.push(Sample { plan, seed, further, digest: digest.to_owned() });
             }
         }
     }
@@ -171,8 +180,8 @@ impl Exercised {
 
 impl Tracked {
     fn compare(&mut self, swarms: &[&Swarm]) {
-        let has_acted = |Sample { plan, seed, quiet, digest }| {
-            let (swarm, further): (&Swarm, _) = (swarms[plan], Vec::from_iter(quiet.map(quiet_clients)));
+        let has_acted = |Sample { plan, seed, further, digest }| {
+            let swarm: &Swarm = swarms[plan];
             // A variant that is invalid without the feature depends on it.
             swarm.draw_without(seed, &further, self.feature.name).is_none_or(|without| {
                 let with = swarm.draw_with(seed, &further);
@@ -188,6 +197,12 @@ impl Tracked {
 #[doc(hidden)]
 pub fn quiet_clients(pause: Nanos) -> String {
     format!("workload.quiet={pause}")
+}
+
+/// Returns the overrides of a run that ends at `length`, and draws anew at these times.
+#[doc(hidden)]
+pub fn detour(redraw: &[Redraw], length: Nanos) -> [String; 2] {
+    [format!("run.for={length}"), format!("run.redraw={}", json!(redraw))]
 }
 
 /// Returns whether a variant has the settings of a feature even without it, from the scenario or as defaults. A

@@ -91,6 +91,10 @@ impl Default for Expect {
 /// exceed their limits.
 pub(crate) const ONLY_IF_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
 
+/// The checks of families that demand more than clients can see. They too count only if a scenario names them.
+#[doc(hidden)]
+pub const STRICTER: [&str; 2] = ["no-deposed-reads", "no-deposed-proposals"];
+
 impl Expect {
     /// The names of the expectations that a run can fail without violating an invariant.
     pub const BREAKABLE: &'static [&'static str] = &[
@@ -148,6 +152,17 @@ impl Expect {
             holds.extend(ONLY_IF_NAMED.map(str::to_owned).into_iter().filter(|name| !self.holds.contains(name)));
         }
         Expect { holds, except, violates, stalls, ..self.of_measurements() }
+    }
+
+    /// Names these checks too, if all others must hold and no violation is expected.
+    pub(crate) fn with_stricter(mut self, checks: &[&str]) -> Self {
+        let wants_all = self.holds.iter().any(|name| name == "all") && self.violates.is_none();
+        for check in checks.iter().filter(|_| wants_all) {
+            if !self.holds.iter().chain(&self.except).any(|name| name == check) {
+                self.holds.push((*check).to_owned());
+            }
+        }
+        self
     }
 
     /// Returns the expectations for the variants of a swarm: those of [`Expect::of_variants`], and the limits that

@@ -64,6 +64,12 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness, kind: NodeKind) -> O
         if matches!(fault.kind, Kind::Transfer(_)) && harness.transfer_timeout.is_none() {
             return Some(Problem::at(key, why_no_transfer(file, kind)));
         }
+        if matches!(fault.kind, Kind::Walk(_)) && (kind.makes_connections || file.network.transport == Transport::Tcp) {
+            return Some(Problem::at(
+                key,
+                "a walk reorders and repeats messages, which TCP does not: expected another fault",
+            ));
+        }
         if let Some(problem) = impossible_on_machine(fault, harness, kind, &key) {
             return Some(problem);
         }

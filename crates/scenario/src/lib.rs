@@ -48,6 +48,8 @@ mod variants;
 mod verdict;
 
 pub use error::{Problem, ProblemKind, ScenarioError};
+#[doc(hidden)]
+pub use expect::STRICTER;
 pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use interned::Name;
@@ -57,10 +59,10 @@ pub use load::{Scenario, Strict, id_of};
 pub use measured::{DiskSettings, SyncTime, has_round_trips};
 pub use names::check_catchers;
 pub use open_load::{USUAL_DEADLINE, USUAL_RATE};
-pub use options::{Observations, Repeat, RunOptions};
+pub use options::{Detour, Observations, Repeat, RunOptions};
 pub use overlay::{apply_override, apply_value, set_value, value_of_text};
 pub use plan::grammar::can_avoid;
-pub use plan::{EPISODES, Plan, plans};
+pub use plan::{DEAD_LINK, DEAD_NODE, EPISODES, Plan, WALK, plans};
 pub use prepared::Prepared;
 pub use protocol::ProtocolType;
 pub use quantiles::nearest_formula;

@@ -12,11 +12,19 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 
 /// Any protocol can have a replicated log as a part.
-const FORMER_PARTS: FormerBehaviour = FormerBehaviour {
-    revision: Revision::Fifth,
-    difference: "the leader of a log does not pipeline, refills no empty disk, and counts confirmations of old terms",
-    is_mistake: false,
-};
+const FORMER_PARTS: [FormerBehaviour; 2] = [
+    FormerBehaviour {
+        revision: Revision::Sixth,
+        difference: "nodes catch up, repeat messages and answer old ones in other ways",
+        is_mistake: false,
+    },
+    FormerBehaviour {
+        revision: Revision::Fifth,
+        difference: "the leader of a log does not pipeline, refills no empty disk, and counts confirmations of old \
+            terms",
+        is_mistake: false,
+    },
+];
 
 /// How well a schedule fits a behaviour, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -62,7 +70,7 @@ impl Prepared {
 
     /// Iterates over the former behaviours of the protocol, beginning with those that differ least.
     fn former_behaviours(&self) -> impl Iterator<Item = FormerBehaviour> + use<> {
-        [FORMER_PARTS].into_iter().chain(self.protocol().former_behaviours.iter().copied())
+        FORMER_PARTS.into_iter().chain(self.protocol().former_behaviours.iter().copied())
     }
 
     fn fit(&self, former: Option<FormerBehaviour>) -> Fit {

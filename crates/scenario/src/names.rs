@@ -1,7 +1,7 @@
 //! Checks the names in a scenario against the protocol and its family: invariants, facts, operations, faults and
 //! planted bugs.
 
-use crate::expect::ONLY_IF_NAMED;
+use crate::expect::{ONLY_IF_NAMED, STRICTER};
 use crate::protocol::{Configured, ProtocolType};
 use crate::{Expect, NodeKind, Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
@@ -62,7 +62,8 @@ impl Vocabulary {
 /// or `violates` names it.
 pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let mut left_out = expect.left_out(&known.invariants);
-    let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED);
+    let stricter = STRICTER.iter().filter(|name| known.invariants.contains(name));
+    let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED).chain(stricter);
     left_out.extend(only_if_named.filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
     left_out.extend(expect.except.iter().filter(|_| known.has_own_checks).cloned());
     left_out.compact_sort();

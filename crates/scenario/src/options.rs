@@ -1,13 +1,15 @@
-//! What a caller can ask of a run, and the answers. No option changes what happens in the run.
+//! What a caller can ask of a run, and the answers. Only a detour changes what happens in the run.
 
-use splitbrain_core::node::NodeId;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::host::Inputs;
 use splitbrain_core::node::inspection::Inspection;
 use splitbrain_core::node::monitor::{Captured, Obstacle, Progress};
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_engine::erased::Mark;
 use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::trace::LineSink;
+use splitbrain_engine::overrides::Redraw;
 use std::rc::Rc;
 
 /// The options of [`Runnable::run_with`](crate::Runnable::run_with). By default, all are off.
@@ -43,6 +45,17 @@ pub struct RunOptions {
     pub packets: bool,
     /// Ends the run at a moment, and looks inside its machines. The other results then mean nothing.
     pub inspection: Option<Rc<Inspection>>,
+    /// Runs as if the scenario had these keys of `run`. That is much faster than to prepare it again.
+    pub detour: Option<Detour>,
+}
+
+/// Other values for `run.redraw` and `run.for`.
+#[derive(Clone)]
+pub struct Detour {
+    /// The times from which the run draws anew.
+    pub redraw: Vec<Redraw>,
+    /// The time at which the faults end.
+    pub length: Nanos,
 }
 
 impl RunOptions {
@@ -71,6 +84,8 @@ pub struct Observations {
     pub requests: Requests,
     /// With [`RunOptions::counts_losses`], the disks that hold each key at the end, if the store spreads its keys.
     pub replica_sets: Vec<Vec<NodeId>>,
+    /// The kinds of deliveries in a walk.
+    pub marks: Vec<Mark>,
     /// The main events.
     pub story: Story,
     /// The calls of servers at which a failpoint can strike.

@@ -15,10 +15,10 @@ use crate::protocol::Configured;
 use grammar::Episodes;
 use serde::Deserialize;
 use serde_json::Value;
-use splitbrain_core::node::{Feature, Nanos};
+use splitbrain_core::node::{Feature, Nanos, NodeId};
 use splitbrain_core::spec::family::FactRoles;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::{Fault, Kind, Length, Shape};
 use std::sync::LazyLock;
 
 macro_rules! plans {
@@ -72,12 +72,33 @@ const TEXTS: &[(&str, &str)] = plans![
     "slow-answers",
     "outdated-node",
     "failing-successor",
+    "dead-node",
+    "dead-link",
     "episodes",
+    "walk",
 ];
 
 /// The plan whose faults a swarm draws from a grammar.
 #[doc(hidden)]
 pub const EPISODES: &str = "episodes";
+
+/// The plan whose only fault is a walk, which a hunt guides.
+#[doc(hidden)]
+pub const WALK: &str = "walk";
+
+/// The plan in which a node stays dead. A swarm gives it clients that never pause.
+#[doc(hidden)]
+pub const DEAD_NODE: &str = "dead-node";
+
+/// The plan in which a link stays dead.
+#[doc(hidden)]
+pub const DEAD_LINK: &str = "dead-link";
+
+/// A protocol that is slow to suspect a crash can still be quick to time out on a message.
+pub(crate) const QUICK_PACE: Nanos = Nanos::from_millis(150);
+
+/// The plans that a hunt adds by rules of its own.
+const ADDED: [&str; 4] = [DEAD_NODE, DEAD_LINK, EPISODES, WALK];
 
 /// A named plan, not yet scaled to a protocol.
 #[derive(Clone, Debug, Deserialize)]
@@ -97,10 +118,10 @@ pub struct Plan {
 
 impl Plan {
     /// Returns whether a hunt uses the plan for a protocol with these features. An optional plan must test one of them.
-    /// The plan `episodes` is never wanted in this way, because a hunt adds it to the plans with fixed faults.
+    /// Plans such as `episodes` are never wanted in this way, because a hunt adds them by rules of its own.
     pub fn is_wanted_by(&self, features: &[Feature]) -> bool {
         let is_named = || features.iter().any(|feature| feature.tested_by.contains(&self.name));
-        self.name != EPISODES && (!self.optional || is_named())
+        !ADDED.contains(&self.name) && (!self.optional || is_named())
     }
 }
 
@@ -144,6 +165,9 @@ pub(crate) fn faults_of(
         let written = measure.fit(written).map_err(unfit)?;
         let fault: Fault = read(&written).map_err(|error| unfit(error.to_string()))?;
         fault.check_in(&family, nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
+        if fault.timing.length == Some(Length::Forever) && fault.shape().is_some() {
+            check_dead_link(&fault, config, nodes).map_err(unfit)?;
+        }
         Ok(fault)
     };
     let wanted = |written: &&Value| {
@@ -151,11 +175,22 @@ pub(crate) fn faults_of(
             && (!harness.abilities.trusts_clocks || written.get("clock").is_none())
     };
     let allowed = |written: &Value| {
-        let fault = wanted(&written).then(|| fault(written))?;
+        let mut fault = wanted(&written).then(|| fault(written))?;
+        if let Ok(Fault { kind: Kind::Walk(walk), .. }) = &mut fault {
+            let assumes = harness.assumptions();
+            let allows = |plans| episodes.is_none_or(|episodes| episodes.allow(plans));
+            walk.in_time = assumes.timing || protocol.safe_only_in_time || !allows(&["slow-network"]);
+            if !walk.in_time && episodes.is_some_and(Episodes::has_quick_walk) {
+                walk.pace = walk.pace.min(QUICK_PACE);
+            }
+            walk.no_loss = assumes.no_loss;
+            walk.no_duplicates = assumes.no_duplicates || !allows(grammar::OLD_COPIES);
+            walk.no_crashes = !config.survives_crashes();
+        }
         fault.map(|fault| crate::design::within(fault, harness.assumptions())).transpose()
     };
-    let faults: Vec<Result<Fault, String>> = match episodes {
-        Some(episodes) => episodes.draw(family.facts, &|drawn| allowed(drawn)?.ok().map(Ok)),
+    let faults: Vec<Result<Fault, String>> = match episodes.filter(|_| name == EPISODES) {
+        Some(episodes) => episodes.draw(family.facts, nodes, &|drawn| allowed(drawn)?.ok().map(Ok)),
         None => plan.faults.iter().filter_map(allowed).collect(),
     };
     if faults.is_empty() && !plan.faults.is_empty() {
@@ -171,6 +206,20 @@ pub(crate) fn faults_of(
     let fits = |written: &&Value| !plan.faults.is_empty() || written.get("action").is_some();
     let of_scenario = harness.abilities.planned_faults.iter().filter(fits).map(fault).filter(Result::is_ok);
     faults.into_iter().filter(|fault| fault.is_ok() || !skips).chain(of_scenario).collect()
+}
+
+/// Checks that a cluster can do without either end of a link that stays dead.
+fn check_dead_link(fault: &Fault, config: &dyn Configured, nodes: u32) -> Result<(), String> {
+    if config.harness(nodes).administrator.is_some() {
+        return Err("the members may become just the two ends of the dead link".to_owned());
+    }
+    let needs = config.needs(nodes);
+    let is_needed = |end: &&NodeId| needs.iter().any(|need| need.missing(|node| node != **end) > 0);
+    let ends = match fault.shape() {
+        Some(Shape::Groups(groups)) => groups.concat(),
+        Some(_) | None => Vec::new(),
+    };
+    ends.iter().find(is_needed).map_or(Ok(()), |end| Err(format!("the cluster needs {end} with all its links")))
 }
 
 /// The values that replace the placeholders of a plan.

@@ -5,7 +5,7 @@ use crate::metric::Metric;
 use crate::mixed::summed;
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use crate::{Observations, RunOptions, Runnable, Seeded, SyncTime, Verdict, VerdictKind, history};
+use crate::{Detour, Observations, RunOptions, Runnable, Seeded, SyncTime, Verdict, VerdictKind, history};
 use serde_json::json;
 use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;
@@ -112,7 +112,11 @@ impl Prepared {
             blueprint.line_sink = options.line_sink.take();
         }
 
-        run_any(&Setup { twins: options.twins, ..self.setup(seed, options.record) }, blueprint)
+        let mut setup = Setup { twins: options.twins, ..self.setup(seed, options.record) };
+        if let Some(Detour { redraw, length }) = options.detour.clone() {
+            (setup.redraw, setup.run_for) = (redraw, length);
+        }
+        run_any(&setup, blueprint)
     }
 
     fn play(&self, lines: &[Line<AnyOp>], options: &RunOptions, surroundings: &Surroundings) -> AnyOutcome {
@@ -129,6 +133,21 @@ impl Prepared {
         outcome
     }
 
+    /// Says that a failing schedule with times ignores that of a timer. That may be the cause, if nodes read clocks.
+    pub(crate) fn warning_of_early_timer(&self) -> Option<String> {
+        let has_times = |lines: &&[Line<AnyOp>]| lines.iter().any(|line| line.at.is_some());
+        let lines = self.schedule.as_deref().filter(has_times)?;
+        if self.scenario.file.lenient || !self.kind().is_cheap_to_repeat {
+            return None;
+        }
+        let played = self.play_strictly(lines, false, self.scripted_blueprint());
+        let early = played.early_timer.filter(|_| matches!(played.summary.ending, Ending::Violated(_)))?;
+        Some(format!(
+            "{}: a timer expires early, which a node that reads its clock rules out: {early}",
+            self.scenario.origin
+        ))
+    }
+
     /// Plays a schedule up to its first impossible line.
     pub(crate) fn play_strictly(&self, lines: &[Line<AnyOp>], record: bool, blueprint: Blueprint) -> AnyOutcome {
         let play = if self.scenario.file.expect.stalls.is_some() { play_to_stall } else { play_any };
@@ -137,8 +156,18 @@ impl Prepared {
 
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
-        let AnyOutcome { mut summary, history, requests, replica_sets, idle_kinds, recording, configs, story } =
-            outcome;
+        let AnyOutcome {
+            mut summary,
+            history,
+            requests,
+            replica_sets,
+            idle_kinds,
+            marks,
+            recording,
+            configs,
+            story,
+            ..
+        } = outcome;
         summary.bugs = summed(configs.iter().flat_map(|config| (self.protocol().bugs_after_run)(&**config)));
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
         if self.harness().hides_leaders.is_some() {
@@ -187,7 +216,7 @@ impl Prepared {
             verdict.reasons = vec![format!("{}{place}: {line}", self.scenario.origin)];
         }
         let observations =
-            Observations { requests, replica_sets, story: story.unwrap_or_default(), ..Observations::default() };
+            Observations { requests, replica_sets, marks, story: story.unwrap_or_default(), ..Observations::default() };
         AnyRun { verdict, summary, history, recording, observations }
     }
 

@@ -238,6 +238,7 @@ impl Runnable for Prepared {
             .chain(crate::measured::warnings(&self.scenario.file))
             .chain(self.remarks())
             .chain(self.warning_of_migration())
+            .chain(self.warning_of_early_timer())
             .collect()
     }
 

@@ -6,10 +6,10 @@
 
 mod conditions;
 mod features;
+mod life_cycle;
 pub(crate) mod scale;
 
-use crate::plan::EPISODES;
-use crate::plan::grammar::Episodes;
+use crate::plan::WALK;
 use crate::{
     Divergence, Finished, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
 };
@@ -164,7 +164,7 @@ impl Swarm {
 
     fn attempt(&self, draws: &Draws, further: &[String], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
         let Selection { features, mut changes } = self.select(draws, left_out)?;
-        let episodes = self.draws_episodes().then(|| Episodes::new(draws.of(EPISODES), &features, self.not_under));
+        let episodes = self.draws_episodes().then(|| self.episodes(draws, &features));
         if episodes.is_some() {
             // Many short runs try more faults than one long run.
             changes.get_mut("run").and_then(Value::as_object_mut).map(|run| run.remove("for"));
@@ -172,7 +172,9 @@ impl Swarm {
 
         // Every key of the workload is stated here, so the variant gets the demanding one.
         let mut scenario = self.scenario.to_json();
-        scenario["workload"].as_object_mut()?.remove("once");
+        // An open load costs many times as much as clients that wait. An override can bring it back.
+        let drops_load = |key: &str| self.scale.drops_open_load && ["rate", "warm_up"].contains(&key);
+        scenario["workload"].as_object_mut()?.retain(|key, _| key != "once" && !drops_load(key));
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         if self.plain.harness().design.is_some() {
             crate::design::pace_of(self.plain.scenario()).iter().try_for_each(|(key, time)| set(key, time.clone()))?;
@@ -183,7 +185,7 @@ impl Swarm {
         }
         let pace = self.plain.base_timeout();
         set("run.for", json!(pace * draws.pick("length", scale.lengths)))?;
-        if !draws.are_ordinary() {
+        if !draws.are_ordinary() || self.has_plan(WALK) {
             self.workload(pace, draws, &mut set)?;
             let assumes = self.plain.harness().assumptions();
             if self.choices.any_network && !assumes.timing {
@@ -194,12 +196,16 @@ impl Swarm {
         if (draws.are_ordinary() || episodes.is_some()) && draws.of("idle").below(2) == 0 && scale.has_idle_clients {
             set("workload.think", json!(Span::new(pace * 10, pace * 30)))?;
         }
-        let more_faults = changes.remove("faults");
+        if self.has_plan(WALK) {
+            self.walk_conditions(draws, &mut set)?;
+        }
+        let mut more_faults = changes.remove("faults");
         self.keep_checks(&mut changes);
         merge(scenario.as_object_mut()?, &changes, true);
         if !draws.are_ordinary() && scale.strains_clients {
             self.strain_clients(pace, draws, changes.contains_key("workload"), &mut scenario)?;
         }
+        self.keep_clients_busy(draws, &mut scenario)?;
         for (path, values) in &self.scenario.file.swarm {
             let value = &values[draws.of(path).below(values.len() as u64) as usize];
             set_value(&mut scenario, path, value.clone()).ok()?;
@@ -211,6 +217,7 @@ impl Swarm {
         for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")).chain(further) {
             apply_override(&mut scenario, change).ok()?;
         }
+        self.add_last_change_of_members(pace, draws, &scenario, &mut more_faults);
         // This follows the overrides, because a hunt selects each plan with an override that clears the faults.
         if let Some(Value::Array(more)) = more_faults {
             scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);
@@ -218,7 +225,7 @@ impl Swarm {
         let mut variant = self.scenario.with_document(scenario);
         let file = &mut variant.file;
         overrides.extend_from_slice(further);
-        file.expect = file.expect.of_swarm(&overrides).into();
+        file.expect = file.expect.of_swarm(&overrides).with_stricter(self.plain.harness().stricter_checks).into();
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
         variant.drawn = Some(features.iter().map(|feature| feature.name).collect());

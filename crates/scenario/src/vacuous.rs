@@ -1,7 +1,7 @@
 //! Explains why a run proves nothing although nothing went wrong in it.
 
 use crate::Expect;
-use crate::expect::ONLY_IF_NAMED;
+use crate::expect::{ONLY_IF_NAMED, STRICTER};
 use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::pattern::{Pattern, times};
@@ -95,12 +95,13 @@ fn unchecked(summary: &Summary, expect: &Expect) -> Vec<String> {
     let was_checked = |name: &str| summary.checked.iter().any(|(checked, count)| *checked == name && *count > 0);
     // Variants of a scenario count every check, and no run can make them all.
     let every = ONLY_IF_NAMED.iter().chain(&["all"]).all(|name| expect.holds.iter().any(|held| held == name));
-    let is_extra = |name: &String| every && ONLY_IF_NAMED.contains(&name.as_str());
+    let has_all = expect.holds.iter().any(|held| held == "all");
+    let is_extra = |name: &str| every && ONLY_IF_NAMED.contains(&name) || has_all && STRICTER.contains(&name);
     let counts = |name: &&String| *name != "all" && !expect.except.contains(name) && !is_extra(name);
     let named = expect.holds.iter().filter(counts).filter(|name| !was_checked(name));
     let mut reasons: Vec<String> = named.map(|name| format!("`{name}` was never checked in this run")).collect();
     let any = summary.checked.iter().any(|(name, count)| *count > 0 && !ALWAYS.contains(name));
-    if !any && expect.holds.iter().any(|name| name == "all") {
+    if !any && has_all {
         reasons.push("none of the checks in `holds` ran".to_owned());
     }
     reasons

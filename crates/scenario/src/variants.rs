@@ -7,7 +7,7 @@ use crate::resolve::members::changes_members;
 use crate::{Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_engine::erased::Variants;
-use splitbrain_engine::faults::declared::Kind;
+use splitbrain_engine::faults::declared::{Fault, Kind, RestartDisk};
 use splitbrain_engine::run::schedule::{self, Line, ScheduleStep};
 
 type Keys = Map<String, Value>;
@@ -42,7 +42,11 @@ pub(crate) fn with_variants(
     let may_want_members = file.schedule.is_some() || has_changes;
     let administrator = may_want_members.then(|| common.harness(file.nodes).administrator).flatten();
     let changes = changes(file, administrator);
-    let derive = administrator.filter(|_| has_changes).map(|_| (common.protocol().derive_config, file.nodes));
+    let is_wipe = |fault: &Fault| matches!(&fault.kind, Kind::Crash(crash) if crash.disk == RestartDisk::Empty);
+    let has_new_disks = file.faults.iter().any(is_wipe) || !file.failures.is_empty();
+    let has_new_disks = has_new_disks && common.harness(file.nodes).on_new_disk.is_some();
+    let derives = administrator.is_some() && has_changes || has_new_disks;
+    let derive = derives.then(|| (common.protocol().derive_config, file.nodes));
     if changes.is_empty() && file.node_config.is_empty() && derive.is_none() {
         return Some(common);
     }

@@ -5,7 +5,7 @@
 //!
 //! | strategy | runs |
 //! |---|---|
-//! | `plans` | each named plan in turn, and episodes from a grammar |
+//! | `plans` | each named plan in turn, episodes from a grammar, and the guided walk |
 //! | `servers` | short runs of real servers, and branches of them with a failpoint |
 //! | `futures` | runs that share their past with a branch of `play` |
 
@@ -33,6 +33,7 @@ mod search;
 mod servers;
 mod similar;
 mod strategy;
+mod walks;
 
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
@@ -49,7 +50,7 @@ pub use similar::{Similar, plainer_failure, shorter_failure};
 pub struct Method {
     /// Whether the hunt ends at the first failure.
     pub first: bool,
-    /// Whether the hunt returns to rare situations.
+    /// Has no effect: every hunt has a guided walk.
     pub guided: bool,
 }
 
@@ -183,11 +184,7 @@ pub fn hunt(
     mut progress: impl FnMut(&Hunt<'static>),
 ) -> Hunt<'static> {
     let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
-    Search { candidates, is_guided: method.guided, servers: None, earlier: None, stop }.run(
-        seeds,
-        &mut Journal::none(),
-        &mut progress,
-    )
+    Search { candidates, servers: None, earlier: None, stop }.run(seeds, &mut Journal::none(), &mut progress)
 }
 
 impl Hunt<'static> {

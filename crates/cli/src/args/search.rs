@@ -99,7 +99,7 @@ pub(crate) struct HuntArgs {
     /// Run all seeds and list the different failures. By default, the hunt ends at the first one and shrinks it
     #[arg(long)]
     pub all: bool,
-    /// Return to runs that have reached rare situations, and continue them in other ways
+    /// Deprecated, and without effect: every hunt has the guided walk
     #[arg(long)]
     pub guide: bool,
     /// Write the shrunk failure to this file [default: one in `output/shrunk`, or none with --json]
@@ -197,7 +197,7 @@ pub(crate) struct BugsArgs {
     /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
     #[arg(long, value_name = "PATH=VALUE")]
     pub set: Vec<String>,
-    /// Use guided hunts: see `hunt --guide`
+    /// Deprecated, and without effect: every hunt has the guided walk
     #[arg(long)]
     pub guide: bool,
     /// Do not shrink the failures, which takes most of the time

@@ -60,7 +60,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let mut known = Known::read(args, scenario);
     let (kinds, is_late) = (known.kinds(), &deadline(time));
     let stop = Stop { at_first_failure: !args.all, known: &kinds, is_late, interrupted: interrupt::flag() };
-    let search = Search { candidates: &candidates, is_guided: args.guide, servers, earlier, stop };
+    let search = Search { candidates: &candidates, servers, earlier, stop };
 
     let is_shard = session.is_shard();
     let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
@@ -162,8 +162,8 @@ fn warn_of_idle_options(args: &HuntArgs, scenario: &Scenario, is_of_servers: boo
             "--no-failpoints has no effect: only a hunt for `servers` without a chosen plan has failpoints".to_owned(),
         );
     }
-    if args.guide && is_of_servers {
-        warn_once("--guide has no effect: a hunt for `servers` returns to rare places by itself".to_owned());
+    if args.guide {
+        warn_once("--guide has no effect: a hunt returns to rare places by itself".to_owned());
     }
 }
 

@@ -2,19 +2,23 @@
 //!
 //! A rule has alternatives, each with a weight. In an alternative, `"<name>"` stands for a draw from another rule. As a
 //! key, it adds the keys of that draw. `"<the name>"` is drawn only once in an episode, so that its faults can share a
-//! trigger or a node. `"<fact>"` is any kind of fact that the family has.
+//! trigger or a node. `"<fact>"` is any kind of fact that the family has, and `"<any node>"` is any node.
 //!
 //! The rule `plan` lists episodes, and an episode lists faults. A fault that does not fit the cluster is drawn again.
 
+use super::{DEAD_LINK, DEAD_NODE};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::{Feature, SortedMap, Stream};
+use splitbrain_core::node::{Feature, NodeId, SortedMap, Stream};
 use splitbrain_core::spec::family::FactShape;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// The number of draws after which a fault, or an episode, is given up.
 const ATTEMPTS: usize = 6;
+
+/// The plans in which a message arrives again much later.
+pub(crate) const OLD_COPIES: &[&str] = &["duplicate-everything", "old-copies", "returning-leaders", "restart-storm"];
 
 /// One of the things that a rule can become.
 #[derive(Deserialize)]
@@ -67,10 +71,26 @@ impl Episodes {
         Episodes { draws, assumptions: of_features.chain([Assumption { not_under, only_under: &[] }]).collect() }
     }
 
+    /// Leaves out the faults that never end.
+    pub fn without_life_cycle(mut self) -> Self {
+        self.assumptions.push(Assumption { not_under: &[DEAD_NODE, DEAD_LINK], only_under: &[] });
+        self
+    }
+
+    /// Returns whether a walk has a shorter pace than a long base timeout, as two in three do.
+    pub fn has_quick_walk(&self) -> bool {
+        self.draws.part(u64::MAX).below(3) > 0
+    }
+
+    /// Returns whether neither the protocol nor a feature rules out one of these plans.
+    pub fn allow(&self, plans: &[&str]) -> bool {
+        self.assumptions.iter().flat_map(|assumption| assumption.not_under).all(|plan| !plans.contains(plan))
+    }
+
     /// Draws the faults. `fit` reads one, unless it does not fit the cluster.
-    pub fn draw<F>(&self, facts: &[FactShape], fit: &dyn Fn(&Value) -> Option<F>) -> Vec<F> {
+    pub fn draw<F>(&self, facts: &[FactShape], nodes: u32, fit: &dyn Fn(&Value) -> Option<F>) -> Vec<F> {
         let (draws, assumptions) = (self.draws, &self.assumptions[..]);
-        let mut drawing = Drawing { draws, assumptions, facts, shared: SortedMap::new() };
+        let mut drawing = Drawing { draws, assumptions, facts, nodes, shared: SortedMap::new() };
 
         let mut faults = Vec::new();
         for episode in drawing.list(&json!("<plan>")) {
@@ -84,6 +104,7 @@ struct Drawing<'f> {
     draws: Stream,
     assumptions: &'f [Assumption],
     facts: &'f [FactShape],
+    nodes: u32,
     /// What the current episode has drawn for `"<the name>"`.
     shared: SortedMap<&'static str, Value>,
 }
@@ -135,6 +156,9 @@ impl Drawing<'_> {
             self.shared.insert(rule, drawn.clone());
             return drawn;
         }
+        if rule == "any node" {
+            return json!(NodeId::new(self.draws.below(self.nodes.into()) as u32));
+        }
         if rule == "fact" {
             let place = self.draws.below(self.facts.len().max(1) as u64) as usize;
             return json!(self.facts.get(place).map_or("", |fact| fact.name));
@@ -159,7 +183,7 @@ mod tests {
         let mut used: Vec<&str> = symbols.map(|rule| rule.trim_start_matches("the ")).chain(["plan"]).collect();
         used.sort_unstable();
         used.dedup();
-        used.retain(|rule| *rule != "fact");
+        used.retain(|rule| !["fact", "any node"].contains(rule));
         assert_eq!(used, Vec::from_iter(RULES.keys()));
 
         let plans = crate::plans();

@@ -16,6 +16,11 @@ impl Swarm {
         has_workload: bool,
         scenario: &mut Value,
     ) -> Option<()> {
+        // A check beyond the protocol's guarantees holds only for the clients that its feature describes.
+        if has_workload && scenario.pointer("/expect/holds").is_some() {
+            return Some(());
+        }
+
         let delay = Span::new(pace, pace * 6);
         let links = match draws.of("strain").below(12) {
             // A retry would hide a refused operation that has taken effect.
@@ -32,6 +37,27 @@ impl Swarm {
         };
         let change = json!({ "between": ["clients", "all"], "network": links });
         apply_override(scenario, &format!("network.overrides+={change}")).ok()
+    }
+
+    /// Keeps a walk short. It loses and repeats messages itself, and decides when the clients begin.
+    pub(super) fn walk_conditions(&self, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
+        if self.scale.varies_cluster {
+            let smallest = self.choices.sizes.iter().copied().filter(|nodes| *nodes >= 3).min();
+            let smallest = smallest.filter(|_| draws.of("smallest").below(3) > 0);
+            set("nodes", json!(smallest.unwrap_or_else(|| draws.pick("nodes", self.choices.sizes))))?;
+        }
+        if !self.plain.harness().has_local_clients {
+            set("workload.clients", json!(draws.pick("clients", &[4, 4, 2])))?;
+            set("workload.bound", json!(0))?;
+        }
+        set("workload.keys", json!(draws.pick("keys", &[1, 1, 2, 4])))?;
+        if self.choices.any_network && draws.of("instant").below(6) > 0 {
+            set("disk.sync", json!("0s"))?;
+        }
+        set("workload.roam", json!(0))?;
+        set("network.loss", json!(0))?;
+        set("network.duplication", json!(0))?;
+        set("run.after_faults", json!("0s"))
     }
 
     pub(super) fn workload(

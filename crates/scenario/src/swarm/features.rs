@@ -1,7 +1,7 @@
 //! Selects the features of a variant.
 
 use super::{Draws, Swarm, merge};
-use crate::plan::{EPISODES, grammar};
+use crate::plan::{DEAD_NODE, EPISODES, WALK, grammar};
 use serde_json::{Map, Value};
 use splitbrain_core::node::Feature;
 
@@ -32,26 +32,31 @@ impl Swarm {
         Some(selection)
     }
 
-    /// Returns whether the faults come from the grammar.
+    /// Returns whether the faults come from the grammar or from a walk. Both avoid what harms a feature.
     pub(super) fn draws_episodes(&self) -> bool {
-        self.scenario.file.plan.as_deref() == Some(EPISODES)
+        self.has_plan(EPISODES) || self.has_plan(WALK)
     }
 
-    /// Gives half of the variants of the plan `episodes` one of its reserved features. These are whole scenarios, and
-    /// would otherwise push out all others.
+    pub(super) fn has_plan(&self, name: &str) -> bool {
+        self.scenario.file.plan.as_deref() == Some(name)
+    }
+
+    /// Gives half of the variants of the plan `episodes` one of its reserved features, and a quarter of the walks.
+    /// These are whole scenarios, and would otherwise push out all others.
     fn reserved_feature(&self, draws: &Draws) -> Option<&Feature> {
-        let has_one = self.draws_episodes() && draws.of("has reserved").below(2) == 0;
+        let one_in = if self.has_plan(WALK) { 4 } else { 2 };
+        let has_one = self.draws_episodes() && draws.of("has reserved").below(one_in) == 0;
         let reserved: Vec<&Feature> = has_one.then(|| self.features().filter(|it| is_reserved(it)).collect())?;
         reserved.get(draws.of("reserved").below(reserved.len().max(1) as u64) as usize).copied()
     }
 
     /// Returns whether the plan of the scenario tests a feature of the protocol better than other plans do.
     pub fn tests_a_feature(&self) -> bool {
-        self.choices.features.iter().any(|feature| self.tests(feature))
+        self.has_plan(DEAD_NODE) || self.choices.features.iter().any(|feature| self.tests(feature))
     }
 
     fn tests(&self, feature: &Feature) -> bool {
-        let plan = self.scenario.file.plan.as_deref().filter(|plan| *plan != EPISODES);
+        let plan = self.scenario.file.plan.as_deref().filter(|_| !self.draws_episodes());
         plan.is_some_and(|plan| feature.tested_by.contains(&plan))
     }
 
@@ -100,7 +105,12 @@ impl Swarm {
             return tested[draws.of(group).below(tested.len() as u64) as usize] == feature;
         }
         let count = members.clone().count() as u64;
-        let variants = if draws.are_ordinary() { 6 } else { 3 };
+        let is_seldom = match self.has_plan(WALK) {
+            // A walk finds most in the smallest clusters.
+            true => feature.scenario.get("nodes").is_some(),
+            false => draws.are_ordinary(),
+        };
+        let variants = if is_seldom { 6 } else { 3 };
         let selected = (draws.of(group).below(count * variants) / 2) as usize;
         members.nth(selected).is_some_and(|selected| selected == feature)
     }
@@ -113,7 +123,12 @@ fn is_reserved(feature: &Feature) -> bool {
 
 /// Returns whether a feature keeps its guarantees under a plan. The grammar must know how to avoid what harms it.
 fn fits(feature: &Feature, plan: Option<&str>) -> bool {
-    feature.fits(plan) && (plan != Some(EPISODES) || grammar::can_avoid(feature.not_under))
+    match plan {
+        // A walk is over before a fault at a fixed time would begin.
+        Some(WALK) => fits(feature, Some(EPISODES)) && feature.scenario.get("faults").is_none(),
+        Some(EPISODES) => feature.fits(plan) && grammar::can_avoid(feature.not_under),
+        Some(_) | None => feature.fits(plan),
+    }
 }
 
 /// Returns whether a feature keeps its guarantees if single nodes have their own values for these keys of `config`. One

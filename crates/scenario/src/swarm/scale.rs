@@ -22,6 +22,8 @@ pub struct Scale {
     pub ordinary: u64,
     /// Whether some variants have bursts of operations, with quiet times in between.
     pub has_bursts: bool,
+    /// Whether a variant has clients instead of the open load of its scenario.
+    pub drops_open_load: bool,
     /// The choices for whether each client stays with one node, as a session would.
     pub binds: &'static [bool],
 }
@@ -37,6 +39,7 @@ pub const MODELS: Scale = Scale {
     has_idle_clients: true,
     ordinary: 3,
     has_bursts: false,
+    drops_open_load: true,
     binds: &[false, false, false, true],
 };
 
@@ -58,6 +61,7 @@ pub const SERVERS: Scale = Scale {
     has_idle_clients: false,
     ordinary: 2,
     has_bursts: true,
+    drops_open_load: false,
     binds: &[false, true, true],
     ..PROGRAMS
 };

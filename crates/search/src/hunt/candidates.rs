@@ -4,7 +4,7 @@ use serde_json::json;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{EPISODES, ScenarioError, can_avoid};
+use splitbrain_scenario::{DEAD_LINK, DEAD_NODE, EPISODES, NodeKind, ScenarioError, WALK, can_avoid};
 
 /// The names of the candidates that are no plans.
 pub(super) const OWN: &str = "own faults";
@@ -51,9 +51,7 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
     let plants = json!(faults.filter(|fault| matches!(fault.kind, Kind::Plant(_))).collect::<Vec<_>>());
 
     let mut candidates: Vec<Candidate> = Vec::new();
-    // Real servers have episodes of their own.
-    let episodes = (can_avoid(entry.not_under) && !entry.kind().has_places).then_some(EPISODES);
-    for plan in entry.plans().iter().map(|plan| plan.name).chain(episodes) {
+    for plan in entry.plans().iter().map(|plan| plan.name).chain(added_plans(entry, own.plain().kind())) {
         // These are overrides, so that the command that repeats a run has them.
         let of_plan: [_; OVERRIDES_OF_PLAN] = [format!("faults={plants}"), format!("plan={plan}")];
         let mut scenario = own.declared().with_overrides(&[&of_plan[..], &overrides].concat())?;
@@ -74,6 +72,24 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
         candidates.insert(0, Candidate { plan: OWN.to_owned(), swarm: own });
     }
     Ok(candidates)
+}
+
+/// Returns the plans that a protocol need not name. One with narrow assumptions gets those that a feature asks for.
+fn added_plans(entry: &Entry, kind: NodeKind) -> Vec<&'static str> {
+    let features = (entry.features)();
+    let is_wanted = |plan: &&str| {
+        let is_asked_for = features.iter().any(|feature| feature.tested_by.contains(plan));
+        !entry.not_under.contains(plan) && (can_avoid(entry.not_under) || is_asked_for)
+    };
+
+    // Real servers have episodes of their own. A sketch seldom expects to outlive a fault.
+    let plans = [
+        (DEAD_NODE, kind.varies_config),
+        (DEAD_LINK, kind.varies_config),
+        (EPISODES, !kind.has_places),
+        (WALK, kind.varies_config),
+    ];
+    plans.into_iter().filter(|(_, suits)| *suits).map(|(plan, _)| plan).filter(is_wanted).collect()
 }
 
 fn path_of(change: &str) -> &str {

@@ -2,7 +2,7 @@
 
 use super::candidates::{CALM, OWN, overrides_of_user};
 use super::servers::{Coverage, Mutation};
-use super::{Candidate, FailureKind};
+use super::{Candidate, FailureKind, walks};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -40,6 +40,12 @@ pub(super) struct Job {
     /// The value of `workload.quiet`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quiet: Option<Nanos>,
+    /// The value of `run.for`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub length: Option<Nanos>,
+    /// The steps for a search among many walks. Its result has the job of the last one.
+    #[serde(skip)]
+    pub steps_of_walks: Option<u64>,
 }
 
 /// The result of a single run.
@@ -97,12 +103,16 @@ impl Job {
         let redraw = (!self.redraw.is_empty()).then(|| format!("run.redraw={}", json!(self.redraw)));
         let swarm = &candidates[self.plan].swarm;
         let plain = || swarm.plain_with(&swarm.declared().overrides).expect("it was valid before");
-        let overrides = Vec::from_iter(self.quiet.map(quiet_clients).into_iter().chain(redraw));
+        let length = self.length.map(|length| format!("run.for={length}"));
+        let overrides = Vec::from_iter(self.quiet.map(quiet_clients).into_iter().chain(length).chain(redraw));
         self.draw_with(candidates, &overrides).unwrap_or_else(plain)
     }
 
     /// Runs a job without a mutation.
     pub fn run(&self, candidates: &[Candidate]) -> Record<RunResult> {
+        if let Some(steps) = self.steps_of_walks {
+            return walks::search(self, steps, candidates);
+        }
         let drawn = self.draw(candidates);
         let finished = match drawn.may_differ() {
             true => drawn.run_checking_determinism(self.seed, false),

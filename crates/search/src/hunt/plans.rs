@@ -1,21 +1,17 @@
 //! The strategy for models and programs, whose runs are cheap.
 //!
-//! The rounds take turns among kinds of plans. The choice depends on no result, so no worker waits for one.
-//!
-//! In odd rounds, a *guided* hunt returns to rare situations instead: it repeats a run that has reached one up to some
-//! time, and draws everything anew from there (Ecoffet et al. 2021, "First return, then explore").
+//! The rounds take turns among kinds of plans, and some seeds of each round go to the guided walk. What a seed does
+//! depends only on its distance from the first one. So no worker waits for a result, and shards change nothing.
 
 use super::candidates::swarms;
 use super::job::{Job, RunResult};
-use super::strategy::{Overlap, Strategy, rarity, weighted_index};
+use super::strategy::{Overlap, Strategy};
 use super::{Candidate, Hunt};
-use splitbrain_core::node::{Nanos, Stream};
-use splitbrain_engine::observe::coverage::SITUATIONS;
-use splitbrain_engine::overrides::Redraw;
+use splitbrain_core::node::{Nanos, Purpose, Stream};
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{EPISODES, Runnable, Scenario, full_path};
+use splitbrain_scenario::{DEAD_NODE, EPISODES, Runnable, Scenario, WALK, full_path};
 
 /// The plans of a round.
 #[derive(Clone, Copy)]
@@ -26,7 +22,7 @@ enum Turn {
     OfFeatures,
 }
 
-/// The grammar gets half of the seeds. It finds most of what the named plans find, so those that test no feature get
+/// The grammar gets half of the rounds. It finds most of what the named plans find, so those that test no feature get
 /// only one round in six.
 const TURNS: [Turn; 6] =
     [Turn::All, Turn::OfFeatures, Turn::Episodes, Turn::Episodes, Turn::OfFeatures, Turn::Episodes];
@@ -37,52 +33,81 @@ const BUSY: u64 = 4;
 /// The slowest run costs as much as 30 others, and 32 workers should have something to do meanwhile.
 const RUNS_AHEAD: usize = 1024;
 
-/// A guided hunt needs recent results.
-const GUIDED_ROUNDS_AHEAD: usize = 3;
+/// One in so many seeds goes to the walk. With a prime number, the usual numbers of shards share them evenly.
+const WALK_EVERY: u64 = 11;
+
+/// The steps of the smallest search among walks.
+const WALK_STEPS: u64 = 30_000;
+
+/// Every so many searches, one is so many times as large (Luby et al. 1993). Small ones find most bugs soon, but only a
+/// large one learns what is rare.
+const GROWTH: u64 = 7;
+
+/// The number of times that a search can grow.
+const GROWTHS_MAX: u32 = 2;
 
 pub(super) struct Plans<'a> {
     candidates: &'a [Candidate],
-    first_plan: usize,
-    is_first_shard: bool,
-    is_guided: bool,
+    first_seed: u64,
+    /// The index of the walk, and those of the other plans.
+    walk: Option<usize>,
+    others: Vec<usize>,
+    /// The plans of each of the [`TURNS`].
+    turns: [Vec<usize>; TURNS.len()],
     /// For each plan, the pause of its quiet clients.
     pauses: Vec<Option<Nanos>>,
-    /// In a guided hunt, the latest run that has reached each situation.
-    corpus: Vec<Option<Entry>>,
-}
-
-/// A run to return to.
-#[derive(Clone)]
-struct Entry {
-    job: Job,
-    /// The length of the run without its recovery phase.
-    length: Nanos,
 }
 
 impl<'a> Plans<'a> {
-    pub fn new(candidates: &'a [Candidate], is_guided: bool, shard: usize, seeds_of_shard: u64) -> Self {
-        // Shards with fewer seeds than plans must not all begin with the same plans.
-        let first_plan = shard * (seeds_of_shard % candidates.len().max(1) as u64) as usize;
+    pub fn new(candidates: &'a [Candidate], first_seed: u64) -> Self {
+        let walk = candidates.iter().position(|candidate| candidate.plan == WALK);
+        let others: Vec<usize> = (0..candidates.len()).filter(|plan| Some(*plan) != walk).collect();
         let pauses = candidates.iter().map(|candidate| quiet_pause(&candidate.swarm)).collect();
-        Plans { candidates, first_plan, is_first_shard: shard == 0, is_guided, pauses, corpus: vec![None; SITUATIONS] }
+        let turns = TURNS.map(|turn| plans_in(turn, &others, candidates));
+        Plans { candidates, first_seed, walk, others, turns, pauses }
     }
 
-    pub fn overlap(candidates: &'a [Candidate], is_guided: bool) -> Overlap<'a> {
-        let runs_ahead = if is_guided { GUIDED_ROUNDS_AHEAD * candidates.len() } else { RUNS_AHEAD };
-        Overlap { candidates, runs_ahead }
+    pub fn overlap(candidates: &'a [Candidate]) -> Overlap<'a> {
+        Overlap { candidates, runs_ahead: RUNS_AHEAD }
     }
 
-    /// Returns the plans that share the seeds of a round.
-    fn plans_in(&self, round: u64) -> Vec<usize> {
-        let has_turn = |plan: &usize| match TURNS[(round % TURNS.len() as u64) as usize] {
-            Turn::All => true,
-            Turn::Episodes => self.plan(*plan) == EPISODES,
-            Turn::OfFeatures => self.candidates[*plan].swarm.tests_a_feature(),
-        };
-        let all = 0..self.candidates.len();
-        let plans: Vec<usize> = all.clone().filter(has_turn).collect();
-        if plans.is_empty() { all.collect() } else { plans }
+    fn job(&self, seed: u64) -> Job {
+        let position = seed.wrapping_sub(self.first_seed);
+        if position == 0 {
+            return Job::as_written(self.candidates, seed);
+        }
+        let Some(walk) = self.walk else { return self.job_of_plan(seed, position) };
+
+        // The first walk comes early, because it finds the simplest bugs fastest.
+        let every = if self.others.is_empty() { 1 } else { WALK_EVERY };
+        let walks_so_far = position.div_ceil(every);
+        if !(position - 1).is_multiple_of(every) {
+            return self.job_of_plan(seed, position - walks_so_far);
+        }
+        let growths = (1..=GROWTHS_MAX).filter(|times| walks_so_far.is_multiple_of(GROWTH.pow(*times))).count();
+        Job { steps_of_walks: Some(WALK_STEPS * GROWTH.pow(growths as u32)), ..Job::new(walk, seed) }
     }
+
+    /// Returns the job of the seed that follows so many others without a walk.
+    fn job_of_plan(&self, seed: u64, turn: u64) -> Job {
+        // Each round continues the turns, because its plans need not divide its seeds.
+        let plans = &self.turns[(turn / self.others.len() as u64 % TURNS.len() as u64) as usize];
+        let plan = plans[(turn % plans.len() as u64) as usize];
+
+        let is_busy = self.plan(plan) == DEAD_NODE || Stream::new(seed, Purpose::Swarm, 1).below(BUSY) == 0;
+        Job { quiet: self.pauses[plan].filter(|_| !is_busy), ..Job::new(plan, seed) }
+    }
+}
+
+/// Returns the plans among `all` that share the seeds of a round.
+fn plans_in(turn: Turn, all: &[usize], candidates: &[Candidate]) -> Vec<usize> {
+    let has_turn = |plan: &usize| match turn {
+        Turn::All => true,
+        Turn::Episodes => candidates[*plan].plan == EPISODES,
+        Turn::OfFeatures => candidates[*plan].swarm.tests_a_feature(),
+    };
+    let plans: Vec<usize> = all.iter().copied().filter(has_turn).collect();
+    if plans.is_empty() { all.to_vec() } else { plans }
 }
 
 /// Returns the pause of quiet clients, unless the user has chosen their pace or expects a number of operations.
@@ -95,17 +120,6 @@ pub(super) fn quiet_pause(swarm: &Swarm) -> Option<Nanos> {
     let is_counted = file.expect.of_swarm(overrides).done_at_least.is_some();
     let is_free = !has_pace && !is_counted && file.workload.quiet.is_none() && !swarm.plain().kind().has_places;
     is_free.then(|| swarm.plain().base_timeout())
-}
-
-impl Entry {
-    /// Returns the same run up to a random time, from which `seed` decides.
-    fn mutate(&self, seed: u64, draws: &mut Stream) -> Job {
-        let from = Nanos(draws.below(self.length.0.max(1)));
-        let mut job = self.job.clone();
-        job.redraw.retain(|redraw| redraw.from < from);
-        job.redraw.push(Redraw { from, seed });
-        job
-    }
 }
 
 impl Strategy for Plans<'_> {
@@ -121,22 +135,8 @@ impl Strategy for Plans<'_> {
         self.candidates.len()
     }
 
-    fn choose(&mut self, round: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
-        let plans = self.plans_in(round);
-        let situations: Vec<u64> = hunt.reached.iter().map(|runs| if *runs == 0 { 0 } else { rarity(*runs) }).collect();
-        let returns = self.is_guided && !round.is_multiple_of(2);
-
-        // Each round continues the turns, because its plans need not divide its seeds.
-        let first = self.first_plan + round as usize * self.round_size();
-        let job = |(turn, &seed): (usize, &u64)| {
-            let plan = plans[(first + turn) % plans.len()];
-            match returns.then(|| self.corpus[weighted_index(&situations, draws)].as_ref()).flatten() {
-                Some(entry) => entry.mutate(seed, draws),
-                None if (round, turn) == (0, 0) && self.is_first_shard => Job::as_written(self.candidates, seed),
-                None => Job { quiet: self.pauses[plan].filter(|_| draws.below(BUSY) != 0), ..Job::new(plan, seed) },
-            }
-        };
-        seeds.iter().enumerate().map(job).collect()
+    fn choose(&mut self, _: u64, seeds: &[u64], _: &Hunt, _: &mut Stream) -> Vec<Job> {
+        seeds.iter().map(|seed| self.job(*seed)).collect()
     }
 
     fn draw(&self, job: &Job) -> Box<dyn Runnable> {
@@ -145,13 +145,5 @@ impl Strategy for Plans<'_> {
 
     fn run(&self, job: &Job, _: u64, _: &Hunt) -> Record<RunResult> {
         job.run(self.candidates)
-    }
-
-    fn learn(&mut self, Record { result, .. }: &Record<RunResult>, _: &mut Hunt<'static>) {
-        if self.is_guided && !result.job.is_plain {
-            for situation in result.situations() {
-                self.corpus[situation] = Some(Entry { job: result.job.clone(), length: result.length });
-            }
-        }
     }
 }

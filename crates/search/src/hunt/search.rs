@@ -15,8 +15,6 @@ use std::sync::atomic::Ordering::Relaxed;
 pub struct Search<'a> {
     /// The plans, each with its swarm.
     pub candidates: &'a [Candidate],
-    /// See [`Method::guided`](super::Method::guided).
-    pub is_guided: bool,
     /// Selects the strategy for real servers.
     pub servers: Option<ForServers>,
     /// The hunts that this one continues.
@@ -26,15 +24,15 @@ pub struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Runs the seeds of a journal. Each of several shards is a hunt of its own, which adapts only to its own runs.
+    /// Runs the seeds of a journal. A shard of a hunt for servers adapts only to its own runs.
     pub fn run(
         &self,
         seeds: SeedRange,
         journal: &mut Journal,
         progress: &mut dyn FnMut(&Hunt<'static>),
     ) -> Hunt<'static> {
-        let mut strategy = self.strategy(journal.shard(), journal.count(seeds));
-        let overlap = self.servers.is_none().then(|| Plans::overlap(self.candidates, self.is_guided));
+        let mut strategy = self.strategy(journal.shard(), seeds.first);
+        let overlap = self.servers.is_none().then(|| Plans::overlap(self.candidates));
         let hunt = Rounds::new(&mut *strategy, self.stop).run(seeds, overlap, journal, progress);
         self.conclude(hunt, &*strategy, journal.shard() == Shard::WHOLE && journal.trouble().is_none())
     }
@@ -48,10 +46,10 @@ impl Search<'_> {
         self.conclude(hunt, &*strategy, true)
     }
 
-    fn strategy(&self, shard: Shard, seeds_of_shard: u64) -> Box<dyn Strategy + '_> {
+    fn strategy(&self, shard: Shard, first_seed: u64) -> Box<dyn Strategy + '_> {
         match self.servers {
             Some(roles) => Box::new(Servers::new(self.candidates, roles, shard, self.earlier)),
-            None => Box::new(Plans::new(self.candidates, self.is_guided, shard.number as usize - 1, seeds_of_shard)),
+            None => Box::new(Plans::new(self.candidates, first_seed)),
         }
     }
 

@@ -109,6 +109,7 @@ const LABELS: &[(&str, &str)] = &[
     ("slow", "a server that takes long to start, which leaves time for few seeds"),
     ("stack", "the calls in which a server was when it failed"),
     ("stalled", "the cluster made no progress although the faults had ended"),
+    ("start", "the schedule at whose end `explore` begins"),
     ("steps", "the steps of the shrunk failure, each with what it changes"),
     ("stopped", "the point of the run at which the servers wait"),
     ("story", "the faults, the leaders and other events of the run, and then figures about the period that is named"),

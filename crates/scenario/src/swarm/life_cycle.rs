@@ -1,0 +1,54 @@
+//! Gives variants an end state. Changes that never stop can hide a stall, because the next one ends it.
+
+use super::{Draws, Swarm, merge};
+use crate::plan::grammar::Episodes;
+use crate::plan::{DEAD_NODE, EPISODES, QUICK_PACE, WALK};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use splitbrain_core::node::{Feature, Nanos, Span};
+
+/// Most walks last longer than so many times their pace.
+const WALK_LENGTH: u64 = 12;
+
+impl Swarm {
+    /// Only a swarm that varies the cluster has faults that never end.
+    pub(super) fn episodes(&self, draws: &Draws, features: &[&Feature]) -> Episodes {
+        let episodes = Episodes::new(draws.of(EPISODES), features, self.not_under);
+        if self.scale.varies_cluster { episodes } else { episodes.without_life_cycle() }
+    }
+
+    /// Lets the administrator want the same members for good from some time on, in half of the variants that have one.
+    pub(super) fn add_last_change_of_members(
+        &self,
+        pace: Nanos,
+        draws: &Draws,
+        scenario: &Value,
+        faults: &mut Option<Value>,
+    ) -> Option<()> {
+        // A scenario without a plan lists exactly the faults that it wants.
+        self.scenario.file.plan.as_ref()?;
+        let sets = scenario["config"].as_object()?.values().find_map(|setting| setting.get("sets")?.as_array())?;
+        let mut draws = draws.of("last members");
+        if sets.len() < 2 || draws.below(2) == 0 || !self.scale.varies_cluster {
+            return None;
+        }
+
+        let length = Nanos::deserialize(&scenario["run"]["for"]).ok()?;
+        // A search sets the length of each walk, which must not move the change.
+        let latest = if self.has_plan(WALK) { pace.min(QUICK_PACE) * WALK_LENGTH } else { length };
+        let at = Nanos::from_millis(draws.within(Span::new(Nanos::ZERO, Nanos(latest.0 / 8 * 7))).0 / 1_000_000);
+        let change = json!({ "members": { "at": at, "target": sets[draws.below(sets.len() as u64) as usize] } });
+        faults.get_or_insert(json!([])).as_array_mut()?.push(change);
+        Some(())
+    }
+
+    /// Gives half of the variants with a dead node a load that never pauses. A node that returns must catch up under
+    /// it.
+    pub(super) fn keep_clients_busy(&self, draws: &Draws, scenario: &mut Value) -> Option<()> {
+        if self.has_plan(DEAD_NODE) && !self.plain.harness().has_local_clients && draws.of("busy").below(2) == 0 {
+            let workload = json!({ "clients": 16, "think": "0s", "operations": 1_000_000 });
+            merge(scenario["workload"].as_object_mut()?, workload.as_object()?, true);
+        }
+        Some(())
+    }
+}
