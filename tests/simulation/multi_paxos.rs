@@ -141,11 +141,11 @@ fn what_makes_no_sense_is_refused() {
     assert_eq!(MultiPaxos::check_config(&changing(&[], 2), 3), Ok(()));
 }
 
-/// The last two lines of the schedule are skipped, because n2 has stepped down and has no heartbeat timer.
+/// If n2 learned these slots, its next heartbeat would make n3 commit the proposals of n2.
 #[test]
-fn a_leader_steps_down_when_it_learns_what_its_successor_has_chosen() {
+fn a_leader_does_not_learn_what_its_successor_has_chosen() {
     let scenario = Scenario::parse(include_str!("late_decision.json"), "late-decision", &[]).unwrap();
     let finished = find(&built_in(), &scenario).unwrap().load(scenario).unwrap().run(0, false);
     assert!(finished.shows_no_violation(), "{:?}", finished.verdict.reasons);
-    assert!(finished.summary.reached.contains(&("Decided", 2)), "{:?}", finished.summary.reached);
+    assert!(finished.summary.reached.contains(&("Decided", 0)), "{:?}", finished.summary.reached);
 }

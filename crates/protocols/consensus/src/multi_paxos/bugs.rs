@@ -73,4 +73,14 @@ planted_bugs! {
         caught_by: "log-terms-monotone",
         source: "Lamport 2001, section 2.3; van Renesse & Altınbüken 2015, section 2.1: what is chosen in a slot stays",
     }
+    SnapshotHidesTerm = "snapshot-hides-term" {
+        about: "a leader installs a snapshot and goes on, although a higher term has chosen a slot before its last one",
+        caught_by: "state-machine-safety",
+        source: "splitbrain's own Multi-Paxos up to 9de6826a",
+    }
+    LeaderWaitsForSnapshot = "leader-waits-for-snapshot" {
+        about: "a leader that learns of compacted slots waits for a snapshot that is sent only once",
+        caught_by: "stalls",
+        source: "splitbrain's own Multi-Paxos up to 9de6826a",
+    }
 }

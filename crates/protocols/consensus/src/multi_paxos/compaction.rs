@@ -5,7 +5,8 @@
 //! free, but a command may have been chosen there and compacted since. Every promise therefore contains the last
 //! compacted slot, and a candidate must catch up to it before it leads.
 
-use crate::multi_paxos::{Change, Message, MultiPaxos, Role, Snapshot};
+use crate::multi_paxos::{Change, Message, MultiPaxos, Snapshot};
+use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::LogFact;
 
@@ -38,13 +39,18 @@ impl MultiPaxos {
 
     /// Installs a snapshot if it is newer than this node's state. All slots that it covers are chosen.
     pub(super) fn on_snapshot(&mut self, snapshot: Snapshot, cx: &mut Context<Self>) {
-        // A leader has proposed every slot that may be chosen, so it learns the result on its own. With changing
-        // members this is not certain, because some slots may still be in phase 1.
-        if snapshot.index <= self.commit_index || self.members.is_none() && matches!(self.role, Role::Leader { .. }) {
+        if snapshot.index <= self.commit_index {
             return;
         }
+        planted!(cx, Bug::SnapshotHidesTerm if self.leads_changing_members() =>
+            return self.install_as_leader(snapshot, cx));
+        formerly!(cx, Revision::Sixth if self.is_leader() => return self.install_as_leader(snapshot, cx));
+        if self.may_learn_up_to(snapshot.index, cx) {
+            self.install(snapshot, cx);
+        }
+    }
 
-        self.step_down_if_behind(snapshot.term, cx);
+    fn install(&mut self, snapshot: Snapshot, cx: &mut Context<Self>) {
         cx.write(Change::Install { snapshot });
         self.load_snapshot(cx);
 

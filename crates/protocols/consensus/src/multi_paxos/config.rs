@@ -30,6 +30,10 @@ pub struct Config {
     pub alpha: Option<u32>,
     /// The first voters; by default all nodes. The other nodes wait until they are added.
     pub voters: Option<Vec<NodeId>>,
+    /// Whether a first voter that finds its disk empty founds the cluster. An operator turns this off at a node that
+    /// gets a new disk, as the fault `crash` with `disk: empty` does.
+    #[serde(skip_serializing_if = "Clone::clone")]
+    pub bootstrap: bool,
     /// The membership changes of the run. Without a value, the members stay the same.
     pub membership: Option<Membership>,
     /// The probabilities of rare branches. By default, none is taken.
@@ -62,6 +66,7 @@ impl Default for Config {
             reads: Reads::Log,
             alpha: None,
             voters: None,
+            bootstrap: true,
             membership: None,
             sometimes: Sometimes::default(),
             bugs: Bugs::default(),

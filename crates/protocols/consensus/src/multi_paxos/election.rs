@@ -1,7 +1,7 @@
 //! Phase 1: a candidate collects promises and learns what may have been chosen (PMMC, section 2.2, scouts).
 
 use crate::multi_paxos::{Change, Message, MultiPaxos, Phase1, Role, Timer};
-use splitbrain_core::marks::planted;
+use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId, SortedMap, SortedSet};
 use splitbrain_families::replicated_log::{Entry, Index, LogFact, Term};
 use splitbrain_parts::reads::PendingReads;
@@ -125,8 +125,16 @@ impl MultiPaxos {
 
         self.lead_if_promised(cx);
         if self.members.is_some() {
+            self.step_down_if_compacted(compacted, cx);
             self.fill(cx);
         }
+    }
+
+    /// A late promise can name compacted slots that the leader has not filled, and now must not.
+    fn step_down_if_compacted(&mut self, compacted: Index, cx: &mut Context<Self>) {
+        planted!(cx, Bug::LeaderWaitsForSnapshot if self.leads_behind(compacted) => return);
+        formerly!(cx, Revision::Sixth => return);
+        self.step_down_if_lagging(compacted, cx);
     }
 
     /// Becomes the leader with a quorum of promises, but only after learning all slots that an acceptor has compacted.

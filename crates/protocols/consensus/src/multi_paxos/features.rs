@@ -23,13 +23,7 @@ pub(super) fn features() -> Vec<Feature> {
         swift_moves(),
         late_proposals(),
         strained_lease(json!({})),
-        // A new leader repeats old proposals one by one, which takes long if it has missed many.
-        Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
-            "duplicate-everything",
-            "old-copies",
-            "returning-leaders",
-            "swarm",
-        ]),
+        Feature::config("one-by-one", json!({ "batch": 1 })),
         Feature::config("small-batches", json!({ "batch": 2 })),
         Feature::config("snapshots", json!({ "snapshot_every": 15 })),
         Feature::config("sudden-snapshots", json!({ "sometimes": { "snapshot_now": 0.1 } })),

@@ -1,10 +1,14 @@
 //! What a protocol needs that runs on top of Multi-Paxos.
 
 use crate::multi_paxos::{MultiPaxos, Role};
-use splitbrain_core::node::Context;
+use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::Index;
 
 impl MultiPaxos {
+    pub(crate) fn leader(&self) -> Option<NodeId> {
+        self.leader
+    }
+
     /// Starts a node that takes a snapshot only when its host says so.
     pub(crate) fn start_hosted(cx: &mut Context<Self>) -> Self {
         Self::start_as(true, cx)

@@ -61,11 +61,15 @@ impl MultiPaxos {
         commit: Index,
         cx: &mut Context<Self>,
     ) {
+        if !self.may_learn_up_to(commit, cx) {
+            return;
+        }
+
         // A delayed answer may begin before the commit index, or leave a gap after it.
         let mut known = self.commit_index;
         for (index, entry) in slots {
             if index == known.next() {
-                self.step_down_if_behind(entry.term, cx);
+                formerly!(cx, Revision::Sixth => self.step_down_if_behind(entry.term, cx));
                 cx.write(Change::Decide { index, entry });
                 known = index;
             }
@@ -80,15 +84,26 @@ impl MultiPaxos {
         }
     }
 
-    /// Stops leading when a command of a higher term was chosen. A late answer to `CatchUp` can be the first news of
-    /// that term. If this node went on, its followers would take its commit index for a proof that its own proposals
-    /// were chosen.
-    pub(super) fn step_down_if_behind(&mut self, term: Term, cx: &mut Context<Self>) {
-        formerly!(cx, Revision::Second if self.members.is_none() => return);
-        if term > cx.stable().promised && matches!(self.role, Role::Leader { .. }) {
-            self.preempted_by = self.preempted_by.max(term);
+    /// Returns whether this node takes the word of another one for the slots up to `chosen`.
+    ///
+    /// A leader never does: its followers would take its commit index for a proof that its own proposals were chosen.
+    /// It learns from their votes. If it has not even proposed a slot that is chosen, it lags, and steps down.
+    pub(super) fn may_learn_up_to(&mut self, chosen: Index, cx: &mut Context<Self>) -> bool {
+        formerly!(cx, Revision::Sixth => return true);
+        self.step_down_if_lagging(chosen, cx);
+        !self.is_leader()
+    }
+
+    /// Only followers and candidates catch up, because only they ask again if an answer is lost.
+    pub(super) fn step_down_if_lagging(&mut self, chosen: Index, cx: &mut Context<Self>) {
+        if self.leads_behind(chosen) {
             self.become_follower(cx);
         }
+    }
+
+    /// Whether this node leads, but has not proposed a slot that is chosen.
+    pub(super) fn leads_behind(&self, chosen: Index) -> bool {
+        matches!(self.role, Role::Leader { next, .. } if chosen >= next)
     }
 
     /// Advances the commit index to `index` and applies the chosen commands in the order of slots. Does nothing if

@@ -67,6 +67,7 @@ mod protocol;
 mod reads;
 mod reconfiguration;
 mod replication;
+mod signs;
 mod state;
 mod waits;
 mod words;

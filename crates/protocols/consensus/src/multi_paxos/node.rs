@@ -13,7 +13,10 @@ impl MultiPaxos {
     pub(super) fn start_as(is_hosted: bool, cx: &mut Context<Self>) -> Self {
         let first = cx.config().first_members(cx.nodes());
         let is_new = cx.stable().promised == Term(0) && cx.stable().last_index() == Index(0);
-        if let Some(members) = first.filter(|members| is_new && members.votes(cx.id())) {
+
+        // A node that has lost its disk would found a second cluster.
+        let founds = is_new && cx.config().bootstrap;
+        if let Some(members) = first.filter(|members| founds && members.votes(cx.id())) {
             let command = Command::Reconfigure(members, cx.config().change_after());
             cx.write(Change::Decide { index: Index(1), entry: Entry { term: Term(0), command } });
         }

@@ -2,6 +2,7 @@
 
 use crate::multi_paxos::{Config, MultiPaxos, bugs, features};
 use splitbrain_core::marks::{FormerBehaviour, Revision};
+use splitbrain_core::node::sign::Sign;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Harness, MemberKeys, Nanos, Need, PlantedBug, Protocol, StateConstraint,
     schema_of,
@@ -27,7 +28,7 @@ impl Protocol for MultiPaxos {
     ];
     const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("voters", "membership"));
     const NODE_OPTIONS: Option<&'static [&'static str]> =
-        Some(&["batch", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);
+        Some(&["batch", "bootstrap", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);
     // These are rules of Raft's log. Here a leader fills single slots, and new members count α slots later.
     const INAPPLICABLE_CHECKS: &'static [&'static str] =
         &["leader-append-only", "one-change-at-a-time", "removed-leader-resigns", "newcomers-caught-up"];
@@ -59,6 +60,10 @@ impl Protocol for MultiPaxos {
         features::features()
     }
 
+    fn signs(config: &Config) -> Vec<Sign<Self>> {
+        super::signs::signs(config)
+    }
+
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
     }
@@ -80,10 +85,13 @@ impl Protocol for MultiPaxos {
     }
 
     /// An acceptor rejects every ballot below its promise.
-    fn harness(config: &Config, _: u32) -> Harness {
+    fn harness(config: &Config, nodes: u32) -> Harness {
         let mut harness = Harness::default();
         harness.administrator = config.membership.is_some().then_some("membership");
+        harness.on_new_disk = config.first_members(nodes).map(|_| r#"{"bootstrap":false}"#);
+        harness.stricter_checks = &["no-deposed-reads", "no-deposed-proposals"];
         harness.ignores_deposed_leaders = true;
+        harness.terms_can_fall = config.membership.is_some();
         harness
     }
 

@@ -73,16 +73,7 @@ impl MultiPaxos {
             members.forget_before(known);
         }
 
-        // The leader may have learned these slots from other nodes before its window let it propose them again.
-        if let Role::Leader { next, votes, phase1, .. } = &mut self.role {
-            let skips = self.members.is_some() || *next < known;
-            formerly!(cx, Revision::Second => let skips = self.members.is_some());
-            if skips {
-                *next = known.max(*next);
-                *votes = votes.split_off(&known);
-                phase1.reported = phase1.reported.split_off(next);
-            }
-        }
+        formerly!(cx, Revision::Sixth => self.skip_learnt_slots(cx));
 
         self.lead_if_promised(cx);
         if let Role::Leader { .. } = self.role {

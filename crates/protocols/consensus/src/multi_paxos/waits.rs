@@ -35,6 +35,9 @@ impl MultiPaxos {
                 Some((index, tally)) => {
                     format!("leader in {term}, waits for {} to accept {index}", silent(*index, tally))
                 }
+                None if phase1.compacted >= *next => {
+                    format!("leader in {term}, cannot fill {next}, waits for a snapshot up to {}", phase1.compacted)
+                }
                 None if !waiting.is_empty() || !phase1.reported.is_empty() => {
                     let silent = silent(*next, &phase1.promises);
                     format!("leader in {term}, cannot fill {next} yet, waits for promises from {silent}")

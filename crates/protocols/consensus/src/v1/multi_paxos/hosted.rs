@@ -2,7 +2,7 @@
 
 use super::{Disk, Message, MultiPaxos};
 use crate::v1::raft::{AsLog, Consensus, HostsLog};
-use splitbrain_core::node::{Context, HostedBy};
+use splitbrain_core::node::{Context, HostedBy, NodeId};
 use splitbrain_families::replicated_log::{Command, Index};
 
 impl Consensus for MultiPaxos {
@@ -58,4 +58,10 @@ impl Consensus for MultiPaxos {
 
 impl<N: HostsLog<MultiPaxos>> HostedBy<N> for MultiPaxos {
     type Hosting = AsLog;
+}
+
+impl MultiPaxos {
+    pub(crate) fn leader(&self) -> Option<NodeId> {
+        self.0.leader()
+    }
 }
