@@ -301,8 +301,8 @@ macro_rules! released_protocol {
                 }
                 fn harness(config: &Config, nodes: u32) -> Harness {
                     let mut harness = <$inner>::harness(&config.to_inner(), nodes);
-                    // No released timer stands for that order.
-                    harness.transfer_timeout = None;
+                    // No released timer stands for that order, and no released option for a new disk.
+                    (harness.transfer_timeout, harness.on_new_disk) = (None, None);
                     harness
                 }
                 splitbrain_core::former_names!(Protocol);

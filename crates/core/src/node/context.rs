@@ -113,15 +113,6 @@ impl<'a, N: Node> Context<'a, N> {
         self.surroundings.map_or(0, |surroundings| surroundings.salt)
     }
 
-    /// Returns whether an operator has ever given a node an empty disk. An operator tells the cluster so: in etcd, by
-    /// removing the member and adding it again.
-    #[doc(hidden)]
-    pub fn was_replaced(&self, node: NodeId) -> bool {
-        let replaced = self.surroundings.map_or(&[][..], |surroundings| &surroundings.replaced);
-        let is_known = self.revision > Revision::Fifth && !replaced.is_empty();
-        is_known && replaced[node.after(self.first_node, replaced.len() as u32).index()]
-    }
-
     /// Returns the id of this node.
     pub fn id(&self) -> NodeId {
         self.env.id

@@ -47,8 +47,6 @@ pub struct Surroundings {
     pub clock_steps: i64,
     /// See [`Context::salt`](crate::node::Context::salt).
     pub salt: u64,
-    /// [`Context::was_replaced`](crate::node::Context::was_replaced) for each node. Empty until one is.
-    pub replaced: Vec<bool>,
     /// Whether a recording also gets the messages and the facts in words.
     pub wants_words: bool,
     /// A value that all machines of a run share, so that they can be set up together.

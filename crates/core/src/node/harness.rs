@@ -50,12 +50,21 @@ pub struct Harness {
     pub planned: Option<(&'static str, Nanos)>,
     /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.
     pub ignores_deposed_leaders: bool,
+    /// Whether a leader can have a lower term than its predecessor, because new members have promised nothing yet.
+    #[doc(hidden)]
+    pub terms_can_fall: bool,
     /// The key of `config` whose `sets` the fault `members` replaces, if this configuration has an administrator.
     #[doc(hidden)]
     pub administrator: Option<&'static str>,
     /// The time after which a leader gives up a transfer of its role. `None` if it takes no such order.
     #[doc(hidden)]
     pub transfer_timeout: Option<Nanos>,
+    /// The change of `config` with which an operator starts a node on a new disk, as JSON.
+    #[doc(hidden)]
+    pub on_new_disk: Option<&'static str>,
+    /// The checks that a swarm adds, because the protocol keeps them although its family does not demand it.
+    #[doc(hidden)]
+    pub stricter_checks: &'static [&'static str],
     /// The default workload, unless it is the demanding one.
     #[doc(hidden)]
     pub plain_workload: Option<super::workload::PlainWorkload>,

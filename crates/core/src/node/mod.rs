@@ -83,6 +83,8 @@ pub use leaders::Leaders;
 pub use membership::MemberKeys;
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
+#[doc(hidden)]
+pub mod sign;
 pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 #[doc(hidden)]

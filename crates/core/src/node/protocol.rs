@@ -198,6 +198,12 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
         Vec::new()
     }
 
+    /// The options that this configuration turns on, and how `explore` sees that they have acted.
+    #[doc(hidden)]
+    fn signs(_config: &Self::Config) -> Vec<super::sign::Sign<Self>> {
+        Vec::new()
+    }
+
     /// Returns the planted bugs, and how often each one has acted. Implement this if [`Protocol::BUGS`] is not empty.
     ///
     /// A protocol keeps its planted bugs in a [`Bugs`](crate::node::Bugs) and returns the counts from there. A host of

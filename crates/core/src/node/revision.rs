@@ -18,6 +18,8 @@ pub enum Revision {
     Fourth,
     /// The behaviour of the release 39550568.
     Fifth,
+    /// The behaviour of the release 9de6826a.
+    Sixth,
     /// The behaviour of this version.
     Current,
 }

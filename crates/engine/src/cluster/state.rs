@@ -291,11 +291,6 @@ impl Cluster {
         self.begin(Step::EmptyDisk, id);
         self.slots[id.index()].halted = false;
         self.judge.disk_loss(id).emptied = true;
-        let nodes = self.slots.len();
-        for slot in &mut self.slots {
-            slot.surroundings.replaced.resize(nodes, false);
-            slot.surroundings.replaced[id.index()] = true;
-        }
         self.record(id, |_| TraceEvent::DiskEmptied);
         self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets an empty disk")));
     }

@@ -258,4 +258,32 @@ planted_bugs! {
         source: "Ongaro & Ousterhout 2014, section 5.1: a request with a stale term is rejected; splitbrain's own Raft \
             up to 39550568",
     }
+    RoundNotCountedAgain = "round-not-counted-again" {
+        about: "a leader counts the answers to a round only when one arrives, so reads hang if the voters shrink to \
+            those that have answered",
+        caught_by: "stalls",
+        source: "raft-rs issue 345; splitbrain's own Raft up to 9de6826a",
+    }
+    LearnerGetsUncommitted = "learner-gets-uncommitted" {
+        about: "a learner gets entries that are not committed, and then refuses the only candidate that could win",
+        caught_by: "stalls",
+        source: "etcd issue 12359; splitbrain's own Raft up to 9de6826a",
+    }
+    OldRejectionRestartsLog = "old-rejection-restarts-log" {
+        about: "a follower rejects a message of an earlier term as if its log were empty, so a leader that leads again \
+            sends the whole log",
+        caught_by: "unavailable-at-most",
+        source: "splitbrain's own Raft up to 9de6826a",
+    }
+    RemovedNodeHeeded = "removed-node-heeded" {
+        about: "nodes that hear from a leader take the term of a removed candidate, which deposes one leader after \
+            another",
+        caught_by: "at-most",
+        source: "Ongaro's thesis 2014, section 4.2.3; splitbrain's own Raft up to 9de6826a",
+    }
+    NewDiskFoundsCluster = "new-disk-founds-cluster" {
+        about: "a first voter that has lost its disk writes the first configuration again, and founds a second cluster",
+        caught_by: "linearizable",
+        source: "etcd's `initial-cluster-state`; splitbrain's own Raft up to 9de6826a",
+    }
 }

@@ -9,7 +9,7 @@
 use crate::raft::{Change, Message, Raft, Role};
 use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
-use splitbrain_families::replicated_log::{Index, LogFact, Term};
+use splitbrain_families::replicated_log::{LogFact, Term};
 use splitbrain_parts::snapshot::Snapshot;
 use std::sync::Arc;
 
@@ -59,7 +59,7 @@ impl Raft {
 
         // 1. "Reply immediately if term < currentTerm."
         if term < current_term {
-            return cx.send(from, Message::AppendResponse { term: current_term, success: false, index: Index(0) });
+            return Self::reject_stale_leader(from, cx);
         }
         self.recognize_leader(from, cx);
 

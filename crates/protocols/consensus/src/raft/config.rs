@@ -44,6 +44,10 @@ pub struct Config {
     pub clock_drift: u32,
     /// The first voters; by default all nodes. The other nodes wait until they are added.
     pub voters: Option<Vec<NodeId>>,
+    /// Whether a first voter that finds its disk empty founds the cluster. An operator turns this off at a node that
+    /// gets a new disk, as the fault `crash` with `disk: empty` does.
+    #[serde(skip_serializing_if = "Clone::clone")]
+    pub bootstrap: bool,
     /// The membership changes of the run. Without a value, the members stay the same.
     pub membership: Option<Membership>,
     /// The interval after which a leader transfers its leadership (thesis, 3.10). Without a value, it never does.
@@ -82,6 +86,7 @@ impl Default for Config {
             reads: Reads::Log,
             clock_drift: 0,
             voters: None,
+            bootstrap: true,
             membership: None,
             transfer: None,
             sometimes: Sometimes::default(),

@@ -9,7 +9,7 @@
 use crate::raft::disk::LogPosition;
 use crate::raft::election::Campaign;
 use crate::raft::{Config, Extras, Message, Raft, Role, Timer};
-use splitbrain_core::marks::planted;
+use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::Term;
 use splitbrain_parts::quorum::Tally;
@@ -62,12 +62,23 @@ impl Raft {
     /// "If a server receives a RequestVote request within the minimum election timeout of hearing from a current
     /// leader, it does not update its term or grant its vote." (4.2.3) `RequestVoteNow` is exempt: the leader itself
     /// has asked for that election.
-    pub(super) fn ignores(&self, message: &Message, cx: &Context<Self>) -> bool {
-        let protects_leader = cx.config().check_quorum && self.has_leader();
-        let is_ignored = protects_leader && matches!(message, Message::RequestVote { .. });
-        planted!(cx, Bug::TransferIgnored if protects_leader && matches!(message, Message::RequestVoteNow { .. }) =>
+    ///
+    /// Without `check_quorum`, this applies only to removed nodes. They hear from no leader, and would never stop.
+    pub(super) fn ignores(&self, from: NodeId, message: &Message, cx: &Context<Self>) -> bool {
+        planted!(cx, Bug::TransferIgnored
+            if cx.config().check_quorum && self.has_leader() && matches!(message, Message::RequestVoteNow { .. }) =>
             return true);
-        is_ignored
+        let Message::RequestVote { last_term: term, last_index: index, .. } = *message else { return false };
+        self.has_leader() && (cx.config().check_quorum || self.may_be_removed(from, LogPosition { term, index }, cx))
+    }
+
+    /// A follower need not know of a removal yet. But then it lags behind its leader, or the candidate behind it.
+    fn may_be_removed(&self, candidate: NodeId, log: LogPosition, cx: &Context<Self>) -> bool {
+        let is_any_behind = self.commit_index < self.leader_commit || log < cx.stable().last_position();
+        let may_be_removed = !self.is_voter(candidate) || is_any_behind && self.may_have_changed_members(cx);
+        planted!(cx, Bug::RemovedNodeHeeded => let may_be_removed = false);
+        formerly!(cx, Revision::Sixth => let may_be_removed = false);
+        may_be_removed
     }
 
     /// Whether this node leads or has recently heard from a leader.
@@ -78,7 +89,9 @@ impl Raft {
     /// Starts the period in which this node ignores candidates: the shortest election timeout. A node also does this at
     /// its start. It may have heard from a leader just before a crash, and its vote could break that leader's lease.
     pub(super) fn remember_leader(&mut self, cx: &mut Context<Self>) {
-        if cx.config().pre_vote || cx.config().check_quorum {
+        let may_meet_removed = cx.config().membership.is_some();
+        formerly!(cx, Revision::Sixth => let may_meet_removed = false);
+        if cx.config().pre_vote || cx.config().check_quorum || may_meet_removed {
             self.has_recent_leader = true;
             cx.set_timer(Timer::Recency, cx.config().election_timeout.min);
         }

@@ -30,13 +30,7 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::config("check-quorum", json!({ "check_quorum": true })).tested_by(&["one-link"]),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
         Feature::config("fast-backtracking", json!({ "fast_backtracking": true })),
-        // After an old rejection, the leader may send the whole log again, which takes long with one entry at a time.
-        Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
-            "duplicate-everything",
-            "old-copies",
-            "returning-leaders",
-            "swarm",
-        ]),
+        Feature::config("one-by-one", json!({ "batch": 1 })),
         Feature::config("pipelining", json!({ "batch": 3, "max_inflight": 2 })),
         Feature::config("lazy-append", json!({ "lazy_append": true })),
         Feature::config("snapshots", json!({ "snapshot_every": 15 })),
@@ -94,16 +88,15 @@ fn pre_vote_of_three() -> Feature {
 /// A leader hands over its role while it holds a lease.
 fn lease_and_transfer() -> Feature {
     let config = json!({ "reads": "lease", "check_quorum": true, "transfer": ["200ms", "500ms"] });
-    Feature { group: None, ..reads("lease-and-transfer", config) }.reserved_for(&["deaf-leader", "episodes"])
+    let feature = Feature { group: None, ..reads("lease-and-transfer", config) };
+    feature.reserved_for(&["deaf-leader", "episodes"]).not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
 }
 
-/// Removed servers can depose every leader, unless voters that hear from a leader ignore them (6 and thesis, 4.2.3).
 /// The timeouts vary enough to end the competition between a removed server and the remaining ones.
 fn changes(name: &'static str, voters: &[&str], every: Value, sets: Value, single: bool) -> Feature {
     let config = json!({
         "voters": voters,
         "membership": { "every": every, "sets": sets, "single": single },
-        "check_quorum": true,
         "election_timeout": ["150ms", "300ms"],
     });
     Feature::of(name, json!({ "nodes": 5, "config": config })).one_of("members")
@@ -153,5 +146,5 @@ fn smallest_groups() -> Feature {
     let sets = json!([["n1"], ["n2"], ["n3"]]);
     let mut scenario = changes("smallest-groups", &["n1", "n2"], json!(["30ms", "100ms"]), sets, true).scenario;
     scenario["nodes"] = json!(3);
-    Feature::of("smallest-groups", scenario).only_under(&["cut-off-leaders", "old-copies", "leader-assassin", "churn"])
+    Feature::of("smallest-groups", scenario).reserved_for(&["cut-off-leaders", "episodes"])
 }

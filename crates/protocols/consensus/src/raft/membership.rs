@@ -2,9 +2,9 @@
 //!
 //! **Joint consensus.** The cluster moves from one set of voters to another through a joint configuration of both. In
 //! it, "log entries are replicated to all servers in both configurations", and "agreement (for elections and entry
-//! commitment) requires separate majorities from both" (6). New nodes start as learners: they receive the log but have
-//! no vote until they have caught up. Each configuration is an entry of the log, and "a server always uses the latest
-//! configuration in its log, regardless of whether the entry is committed".
+//! commitment) requires separate majorities from both" (6). New nodes start as learners: they receive the committed
+//! entries, but have no vote until they have caught up. Each configuration is an entry of the log, and "a server always
+//! uses the latest configuration in its log, regardless of whether the entry is committed".
 //!
 //! **One server at a time** (thesis, 4.1), with `single`. If two sets of voters differ by one node, their majorities
 //! overlap. This needs Ongaro's correction of 2015: before a leader starts a change, it must have committed an entry of
@@ -15,11 +15,14 @@
 
 use crate::raft::state::LatestConfiguration;
 use crate::raft::{Message, Raft, Role, Timer};
-use splitbrain_core::marks::planted;
+use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Configuration, Index, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
 use splitbrain_parts::quorum::{Tally, majority, reached_by_majority};
+
+/// A learner has caught up if it lacks at most so many committed entries.
+const LEARNER_LAG: u64 = 64;
 
 impl Raft {
     /// Whether the counted nodes are a quorum: a majority of all nodes, or of each set of voters in the configuration.
@@ -61,6 +64,13 @@ impl Raft {
     pub(super) fn may_campaign(&self, id: NodeId) -> bool {
         let Some(LatestConfiguration { index, members }) = self.configuration else { return true };
         members.votes(id) || index > self.commit_index && !members.learners.has(id)
+    }
+
+    /// Whether the log has a change of members, or the administrator wants one that this node has not heard of yet.
+    pub(super) fn may_have_changed_members(&self, cx: &Context<Self>) -> bool {
+        let (Some(latest), Some(membership)) = (self.configuration, &cx.config().membership) else { return false };
+        let differs = |set: &Vec<NodeId>| set.iter().copied().collect::<NodeSet>() != latest.members.voters;
+        latest.index > Index(1) || membership.sets.iter().any(differs)
     }
 
     /// Whether the node is a voter.
@@ -150,9 +160,13 @@ impl Raft {
             return Some(Configuration { learners: newcomers, ..members });
         }
 
-        // A new node has caught up when it has all entries committed so far. A joint configuration also needs a
-        // majority of the new voters to end, so that many of them must be up to date.
-        let keeps_up = |node: NodeId| progress[node.index()].matched >= self.commit_index;
+        // A joint configuration needs a majority of the new voters to end, so that many must be up to date. A learner
+        // gets only committed entries, so while clients write, it never has all of them.
+        let configured = self.configuration.map_or(Index(0), |latest| latest.index);
+        let of_learners = configured.max(Index(self.commit_index.0.saturating_sub(LEARNER_LAG)));
+        formerly!(cx, Revision::Sixth => let of_learners = self.commit_index);
+        let needed = |node: NodeId| if newcomers.has(node) { of_learners } else { self.commit_index };
+        let keeps_up = |node: NodeId| progress[node.index()].matched >= needed(node);
         let is_ready = newcomers.nodes().all(keeps_up) && Configuration::of(wanted).is_quorum(keeps_up);
         planted!(cx, Bug::NewcomersNotAwaited => let is_ready = true);
 

@@ -59,7 +59,7 @@
 //! - A message carries up to `batch` entries. A follower that lags behind receives the next batch as soon as it has
 //!   acknowledged the previous one. New requests are sent at once, together with all entries that are not
 //!   acknowledged yet.
-//! - A follower whose disk was replaced gets the whole log again.
+//! - A follower that reports an empty log gets the whole log again, because its disk may have been replaced.
 //!
 //! **Options in [`Config`].**
 //!
@@ -96,6 +96,7 @@ mod node;
 mod protocol;
 mod reads;
 mod replication;
+mod signs;
 mod state;
 mod transfer;
 mod waits;

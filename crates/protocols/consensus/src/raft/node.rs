@@ -27,7 +27,11 @@ impl Node for Raft {
         // If the members can change, the log of each first member starts with the first configuration (thesis, 4.4).
         let first = cx.config().first_members(cx.nodes());
         let is_new = cx.stable().term == Term(0) && cx.stable().last_index() == Index(0);
-        if let Some(members) = first.filter(|members| is_new && members.votes(cx.id())) {
+
+        // A node that has lost its disk would found a second cluster.
+        let founds = is_new && cx.config().bootstrap;
+        planted!(cx, Bug::NewDiskFoundsCluster => let founds = is_new);
+        if let Some(members) = first.filter(|members| founds && members.votes(cx.id())) {
             let entry = Entry { term: Term(0), command: Command::Configure(members) };
             cx.write(Change::Append { index: Index(1), entry });
         }
@@ -38,6 +42,7 @@ impl Node for Raft {
             voted_for: cx.stable().voted_for,
             leader: None,
             has_recent_leader: false,
+            leader_commit: Index(0),
             is_hosted: false,
             commit_index: Index(0),
             last_applied: Index(0),
@@ -59,7 +64,7 @@ impl Node for Raft {
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
         // This comes first, because the term of an ignored candidate must not depose the leader.
-        if self.ignores(&message, cx) {
+        if self.ignores(from, &message, cx) {
             return;
         }
 

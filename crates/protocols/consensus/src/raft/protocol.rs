@@ -1,6 +1,7 @@
 //! What splitbrain needs to know about Raft to run it: its options, its quorums and its limits on time.
 
 use crate::raft::{Config, Raft, Reads, bugs, features};
+use splitbrain_core::node::sign::Sign;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Harness, MemberKeys, Nanos, Need, PlantedBug, Protocol, StateConstraint,
     schema_of,
@@ -14,6 +15,7 @@ impl Protocol for Raft {
     const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("voters", "membership"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&[
         "batch",
+        "bootstrap",
         "bugs",
         "check_quorum",
         "clock_drift",
@@ -68,6 +70,10 @@ impl Protocol for Raft {
         }
     }
 
+    fn signs(config: &Config) -> Vec<Sign<Self>> {
+        super::signs::signs(config)
+    }
+
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
     }
@@ -89,10 +95,12 @@ impl Protocol for Raft {
     }
 
     /// "If a server receives a request with a stale term number, it rejects the request." (5.1)
-    fn harness(config: &Config, _: u32) -> Harness {
+    fn harness(config: &Config, nodes: u32) -> Harness {
         let mut harness = Harness::default();
         harness.administrator = config.membership.is_some().then_some("membership");
         harness.ignores_deposed_leaders = true;
+        harness.on_new_disk = config.first_members(nodes).map(|_| r#"{"bootstrap":false}"#);
+        harness.stricter_checks = &["no-deposed-reads"];
         // The successor has one timeout to catch up, and one for its election.
         harness.transfer_timeout = Some(config.election_timeout.min * 2);
         harness

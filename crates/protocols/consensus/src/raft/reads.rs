@@ -65,6 +65,8 @@ impl Raft {
 
     /// Runs at every heartbeat: repeats the round for nodes that have not answered, or renews the lease.
     pub(super) fn repeat_round(&mut self, cx: &mut Context<Self>) {
+        self.count_round_again(cx);
+
         let Role::Leader { extras, .. } = &self.role else { return };
         let readings = &extras.readings;
         if !readings.is_under_way() {
@@ -76,6 +78,15 @@ impl Raft {
 
         for peer in cx.peers().filter(|peer| self.is_member(*peer) && !readings.answered().has(*peer)) {
             cx.send(peer, Message::Confirm { term: cx.stable().term, round: readings.round() });
+        }
+    }
+
+    /// If the voters have changed, the answers so far may be a quorum, and no further one need come.
+    fn count_round_again(&mut self, cx: &mut Context<Self>) {
+        planted!(cx, Bug::RoundNotCountedAgain => return);
+        formerly!(cx, Revision::Sixth => return);
+        if matches!(&self.role, Role::Leader { extras, .. } if extras.readings.is_under_way()) {
+            self.end_round_if_confirmed(cx);
         }
     }
 

@@ -73,6 +73,8 @@ impl Raft {
     /// "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex"
     /// (figure 2, rules for leaders).
     fn replicate(&mut self, peer: NodeId, cx: &mut Context<Self>) {
+        let end = self.last_index_for(peer, cx);
+
         // The latest commit may have removed the follower, or the leader itself.
         let (true, Role::Leader { progress, .. }) = (self.is_member(peer), &mut self.role) else { return };
         let follower = &mut progress[peer.index()];
@@ -82,7 +84,7 @@ impl Raft {
             if follower.inflight >= max_inflight {
                 return;
             }
-            follower.inflight += u32::from(follower.next <= cx.stable().last_index());
+            follower.inflight += u32::from(follower.next <= end);
         }
 
         // The leader no longer has the entries that its snapshot covers.
@@ -92,8 +94,9 @@ impl Raft {
         }
 
         // Tests sometimes send one entry instead of a batch, which leaves more logs half way.
-        let is_single = cx.stable().last_index() > follower.next && cx.sometimes(cx.config().sometimes.single_entry);
-        let entries = cx.stable().entries_after(prev_index, if is_single { 1 } else { cx.config().batch }).to_vec();
+        let is_single = end > follower.next && cx.sometimes(cx.config().sometimes.single_entry);
+        let count = end.0.saturating_sub(prev_index.0).min(if is_single { 1 } else { cx.config().batch.into() });
+        let entries = cx.stable().entries_after(prev_index, count as u32).to_vec();
         let prev_term = cx.stable().term_at(prev_index).expect("nextIndex lies within the leader's log");
 
         // The leader assumes that the message arrives, and advances nextIndex at once (thesis, 10.2.2).
@@ -103,6 +106,15 @@ impl Raft {
 
         let (term, leader_commit) = (cx.stable().term, self.commit_index);
         cx.send(peer, Message::AppendEntries { term, prev_index, prev_term, entries, leader_commit });
+    }
+
+    /// Returns the last entry that a node gets. A learner gets only committed ones. It cannot campaign, so with the
+    /// most recent log it would refuse every candidate that counts it as a voter, and nobody might ever win.
+    fn last_index_for(&self, peer: NodeId, cx: &Context<Self>) -> Index {
+        let is_learner = !self.is_voter(peer);
+        planted!(cx, Bug::LearnerGetsUncommitted => let is_learner = false);
+        formerly!(cx, Revision::Sixth => let is_learner = false);
+        if is_learner { self.commit_index } else { cx.stable().last_index() }
     }
 
     fn pipelines(cx: &Context<Self>) -> bool {
@@ -134,9 +146,12 @@ impl Raft {
         let is_stale = term < current_term;
         planted!(cx, Bug::LowerTermAppendAccepted => let is_stale = false);
         if is_stale {
-            return cx.send(from, Message::AppendResponse { term: current_term, success: false, index: Index(0) });
+            return Self::reject_stale_leader(from, cx);
         }
         self.recognize_leader(from, cx);
+        if self.configuration.is_some() {
+            self.leader_commit = leader_commit;
+        }
 
         // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm." By
         // induction, a match means that the logs are equal up to there. What a snapshot covers is committed, so it
@@ -157,11 +172,22 @@ impl Raft {
         planted!(cx, Bug::CommitPastNewEntries => let commit_index = leader_commit.min(cx.stable().last_index()));
         self.commit_to(commit_index, cx);
 
-        // For the same reason, the follower acknowledges only what this message has matched.
-        let response = Message::AppendResponse { term: current_term, success: true, index: last_new };
+        // For the same reason, the follower acknowledges only what this message has matched, and what is committed. A
+        // leader that has gone back too far then need not send all that again.
+        let matched = last_new.max(self.commit_index);
+        formerly!(cx, Revision::Sixth => let matched = last_new);
+        let response = Message::AppendResponse { term: current_term, success: true, index: matched };
         planted!(cx, Bug::AcknowledgesOwnLastIndex => let response =
             Message::AppendResponse { term: current_term, success: true, index: cx.stable().last_index() });
         cx.send(from, response);
+    }
+
+    /// Tells a leader of an earlier term of the current one. It may lead again by then, so the rest must be true too.
+    pub(super) fn reject_stale_leader(leader: NodeId, cx: &mut Context<Self>) {
+        let index = cx.stable().last_index();
+        planted!(cx, Bug::OldRejectionRestartsLog => let index = Index(0));
+        formerly!(cx, Revision::Sixth => let index = Index(0));
+        cx.send(leader, Message::AppendResponse { term: cx.stable().term, success: false, index });
     }
 
     /// Rejects entries that do not fit, and reports where the log ends. With `fast_backtracking`, it reports "the term
@@ -279,10 +305,21 @@ impl Raft {
     /// "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry." (figure 2, rules for
     /// leaders) The logs cannot match from `hint` on.
     pub(super) fn on_append_failure(&mut self, from: NodeId, term: Term, hint: Index, cx: &mut Context<Self>) {
+        let Role::Leader { begins, .. } = self.role else { return };
         let Some(follower) = self.receive_response(from, term, cx) else { return };
 
-        // The paper's disks never fail. If an operator has replaced one, its acknowledgements no longer hold.
-        if hint <= follower.matched && cx.was_replaced(from) {
+        // No message of this term can fail so late in the log, so the answer is about one of an earlier term.
+        let is_news = hint < follower.next.max(begins);
+        formerly!(cx, Revision::Sixth => let is_news = true);
+        if !is_news {
+            return;
+        }
+
+        // The paper's disks never fail. But a log that is empty may have been replaced, and then its acknowledgements
+        // no longer hold. If the answer is only late, the next one says so.
+        let is_empty = hint == Index(1);
+        formerly!(cx, Revision::Sixth => let is_empty = false);
+        if is_empty {
             follower.matched = Index(0);
         }
 

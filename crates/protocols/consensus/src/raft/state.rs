@@ -104,6 +104,8 @@ pub struct Raft {
     /// Whether the node has heard from a leader within the shortest election timeout. Used by `pre_vote` and
     /// `check_quorum`.
     pub(super) has_recent_leader: bool,
+    /// The commit index that the leader has last reported, if the members can change.
+    pub(super) leader_commit: Index,
     /// `commitIndex`: the index of the last entry that is known to be committed.
     pub(super) commit_index: Index,
     /// `lastApplied`: the index of the last entry that the store has applied.

@@ -12,6 +12,7 @@
 
 use super::hosted_log::{Log, LogChange, LogMessage, PLACEHOLDER, names_in, snapshot_name};
 use super::{Config, Consensus, Raft};
+use crate::v1::multi_paxos::MultiPaxos;
 use splitbrain_core::node::{
     Context, Deadline, Fact, HostedBy, Hosting, Node, NodeId, Outcome, Protocol, Record, RequestId,
 };
@@ -287,4 +288,12 @@ pub fn check_with_snapshots(config: &Config, nodes: u32) -> Result<(), (&'static
 pub fn deadlines(config: &Config) -> Vec<Deadline> {
     let of_host = |deadline| Deadline { key: "raft.election_timeout", ..deadline };
     Raft::deadlines(config, 0).into_iter().map(of_host).collect()
+}
+
+impl Replica<MultiPaxos> {
+    /// Returns the position of the leader in its group, if known. It may be this node.
+    #[doc(hidden)]
+    pub fn leader(&self) -> Option<NodeId> {
+        self.protocol.leader()
+    }
 }
