@@ -6,7 +6,7 @@ use super::shards::Phase;
 use super::{Bug, ShardedLog, Via};
 use crate::families::sharded_store::Group;
 use splitbrain_consensus::v1::raft::{Next, Replica};
-use splitbrain_core::node::Context;
+use splitbrain_core::node::{Context, Revision};
 
 #[derive(Clone, Debug)]
 pub struct Member {
@@ -15,7 +15,12 @@ pub struct Member {
     pub state: State,
     /// The leader's commands that are not applied yet. It does not append repetitions of them.
     proposed: Vec<Command>,
+    /// The latest commands that this node has received as a follower.
+    seen: Vec<Command>,
 }
+
+/// The number of commands that a follower remembers.
+const SEEN_MAX: usize = 64;
 
 /// Sends a command to all replicas of its group, because any of them may be the leader.
 pub fn tell(In(group, command): In<Command>, cx: &mut Context<ShardedLog>) {
@@ -35,7 +40,7 @@ pub fn start_log(group: Group, cx: &mut Context<ShardedLog>) -> AnyLog {
 impl Member {
     /// Creates a replica in the group's first state, and applies what its log knows to be committed.
     pub fn new(group: Group, log: AnyLog, state: State, cx: &mut Context<ShardedLog>) -> Self {
-        let mut member = Member { group, log, state, proposed: Vec::new() };
+        let mut member = Member { group, log, state, proposed: Vec::new(), seen: Vec::new() };
         member.apply(cx);
         member
     }
@@ -67,6 +72,25 @@ impl Member {
                 shards.serve(shard, shards.shards[&shard].1.clone(), &mut out);
             }
             self.carry_out(out, cx);
+        }
+    }
+
+    /// Handles a command that another node has sent to all replicas.
+    pub fn on_command(&mut self, command: Command, cx: &mut Context<ShardedLog>) {
+        if self.leads() || cx.revision() <= Revision::Sixth {
+            return self.propose(command, cx);
+        }
+
+        // A sender that repeats itself may be unable to reach the leader.
+        let Some(place) = self.seen.iter().position(|seen| *seen == command) else {
+            self.seen.truncate(SEEN_MAX - 1);
+            return self.seen.insert(0, command);
+        };
+        self.seen.remove(place);
+
+        let mut members = self.group.members(cx.config().replicas, cx.nodes());
+        if let Some(leader) = either!(&self.log, log => log.leader()).and_then(|leader| members.nth(leader.index())) {
+            cx.send(leader, Message::Propose(In(self.group, command)));
         }
     }
 

@@ -164,7 +164,7 @@ impl Node for ShardedLog {
                     log.on_message(group, from, message, cx);
                 }
             }),
-            Message::Propose(In(group, command)) => self.step(group, cx, |member, cx| member.propose(command, cx)),
+            Message::Propose(In(group, command)) => self.step(group, cx, |member, cx| member.on_command(command, cx)),
             Message::Direct(message) => self.on_direct(from, message, cx),
         }
     }

@@ -30,7 +30,7 @@
 //!   crashed ([`Nominate`](Message::Nominate)). The nominated site collects the states of the others
 //!   ([`StateRequest`](Message::StateRequest), [`StateReport`](Message::StateReport)). If any site has decided, it
 //!   adopts that decision. Otherwise, if any site is committable, it makes all sites committable and commits. Otherwise
-//!   it aborts.
+//!   it aborts. A site that hears from an earlier undecided one gives way, so a lost nomination does no harm.
 //! - Recovery: a site that restarts with an undecided transaction takes no part in its termination. It asks the other
 //!   nodes until one knows the decision ([`Inquire`](Message::Inquire)). If all sites have crashed, the coordinator's
 //!   log decides. Without a pre-commit record, no site can have committed. With one, the coordinator waits until every

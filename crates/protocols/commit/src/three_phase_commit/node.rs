@@ -188,7 +188,6 @@ impl Protocol for ThreePhaseCommit {
         "old-copies",
         "crash-loop",
         "pause-and-restart",
-        "restart-storm",
         "leader-assassin",
         "lag-one",
         "holder-pause",
@@ -213,7 +212,7 @@ impl Protocol for ThreePhaseCommit {
         vec![
             Feature::of("all-sites", all_sites).reserved_for(&["second-failure", "failing-successor"]),
             Feature::of("slow-disks", json!({ "disk": { "sync": ["1ms", "10ms"] } })),
-            Feature::of("slow-messages", slow),
+            Feature::of("slow-messages", slow).tested_by(&["walk", "dead-node"]),
         ]
     }
 

@@ -4,7 +4,7 @@ use crate::parts::participant::Refusal;
 use crate::three_phase_commit::state::{node_of, site_of};
 use crate::three_phase_commit::voting::own_site;
 use crate::three_phase_commit::{Bug, Message, Round, State, ThreePhaseCommit, Timer};
-use splitbrain_core::node::{Context, NodeId, SortedMap};
+use splitbrain_core::node::{Context, NodeId, Revision, SortedMap};
 use splitbrain_families::atomic_commit::{CommitFact, Decision, Site, Txn};
 impl ThreePhaseCommit {
     /// Considers the coordinator crashed, and nominates the first site that is not. The message is needed because that
@@ -17,7 +17,7 @@ impl ThreePhaseCommit {
         let own = own_site(cx);
         cx.fact(CommitFact::InDoubt { site: own, txn });
         let first = sites.into_iter().find(|site| !watch.suspects.contains(site)).unwrap_or(own);
-        let takes_over = first < own && cx.config().bugs.makes(Bug::EveryoneTakesOver);
+        let takes_over = first < own && !gives_way(cx);
         let elected = if takes_over { own } else { first };
         if elected >= own {
             return self.take_over(txn, cx);
@@ -84,6 +84,9 @@ impl ThreePhaseCommit {
     pub(super) fn on_state_request(&mut self, from: NodeId, txn: Txn, cx: &mut Context<Self>) {
         let Some(state) = self.state_of_the_living(txn, cx) else { return };
         let (own, asks) = (own_site(cx), site_of(from));
+        if asks < Some(own) && cx.revision() > Revision::Sixth && gives_way(cx) {
+            self.end_round(txn, cx);
+        }
         if let Some(watch) = self.watched.get_mut(&txn) {
             let failed = participants(txn, cx).into_iter().filter(|site| Some(*site) <= asks && *site != own);
             watch.suspects.extend(failed);
@@ -97,8 +100,24 @@ impl ThreePhaseCommit {
     pub(super) fn on_state_report(&mut self, from: NodeId, txn: Txn, state: State, cx: &mut Context<Self>) {
         let round = self.watched.get_mut(&txn).and_then(|watch| watch.round.as_mut());
         let (Some(round), Some(site)) = (round.filter(|round| round.unheard.is_none()), site_of(from)) else { return };
+
+        // This site took over because its nomination was lost, not because the nominated site has crashed.
+        let is_undecided = matches!(state, State::Uncertain | State::Committable);
+        if site < own_site(cx) && is_undecided && cx.revision() > Revision::Sixth && gives_way(cx) {
+            self.end_round(txn, cx);
+            cx.send(from, Message::Nominate { txn });
+            return cx.set_timer(Timer::Doubt(txn), cx.config().timeout);
+        }
         round.reports.insert(site, state);
         self.conclude_if_complete(txn, cx);
+    }
+
+    /// Gives way to an earlier site that runs. Only one site may lead the termination.
+    fn end_round(&mut self, txn: Txn, cx: &mut Context<Self>) {
+        if self.watched.get_mut(&txn).and_then(|watch| watch.round.take()).is_some() {
+            cx.cancel_timer(Timer::Answers(txn));
+            cx.cancel_timer(Timer::Resend(txn));
+        }
     }
 
     fn conclude_if_complete(&mut self, txn: Txn, cx: &mut Context<Self>) {
@@ -123,6 +142,13 @@ impl ThreePhaseCommit {
     /// PRE-COMMIT messages to all processes that reported Uncertain, and waits for acknowledgments".
     fn conclude(&mut self, txn: Txn, cx: &mut Context<Self>) {
         let Some(round) = self.watched.get_mut(&txn).and_then(|watch| watch.round.as_mut()) else { return };
+
+        // This site may have become committable since it began the round.
+        let has_changed = |state: &State| round.reports.get(&own_site(cx)) != Some(state);
+        let state = cx.stable().state(txn).filter(has_changed);
+        if let Some(state) = state.filter(|_| cx.revision() > Revision::Sixth && gives_way(cx)) {
+            round.reports.insert(own_site(cx), state);
+        }
         let has = |state| round.reports.values().any(|reported| *reported == state);
         if has(State::Aborted) {
             return self.decide(txn, Decision::Abort, cx);
@@ -164,6 +190,11 @@ impl ThreePhaseCommit {
         self.finish(txn, decision, cx);
         others.into_iter().for_each(|site| cx.send(node_of(site), Message::Decision { txn, decision }));
     }
+}
+
+/// Whether a site leaves the termination to an earlier one that runs.
+fn gives_way(cx: &Context<ThreePhaseCommit>) -> bool {
+    !cx.config().bugs.makes(Bug::EveryoneTakesOver)
 }
 
 /// Returns all sites that take part in a transaction prepared at this site.

@@ -9,7 +9,7 @@ use crate::replicated_commit::via_raft::storage::{
 };
 use crate::replicated_commit::{Bug, Change, Config, Message, ReplicatedCommit, Timer, View};
 use splitbrain_consensus::v1::raft::{self, Next as InLog, Replica as LogReplica};
-use splitbrain_core::node::{Context, Deadline, NodeId, SortedSet};
+use splitbrain_core::node::{Context, Deadline, NodeId, Revision, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
 use std::collections::VecDeque;
 
@@ -71,7 +71,11 @@ impl Member {
             Message::Log { group, message } => {
                 self.in_group(group, cx, |log, cx| log.on_message(group, from, message, cx));
             }
-            other => self.hear(other, cx),
+            other => match self.leader_of(addressee(&other)).filter(|leader| ![from, cx.id()].contains(leader)) {
+                // Each further hop leads to a higher term, so the message cannot circle.
+                Some(leader) if cx.revision() > Revision::Sixth => cx.send(leader, other),
+                Some(_) | None => self.hear(other, cx),
+            },
         }
         self.settle(cx);
     }
@@ -112,12 +116,13 @@ impl Member {
         self.next.push_back(Next::Propose(group, command));
     }
 
-    /// Sends a message to a group's leader, if this node knows one. The information may be outdated, so the sender must
-    /// retry.
+    /// Sends a message to a group's leader. The information may be outdated, so the sender must retry.
     pub(super) fn tell_leader(&mut self, group: Group, message: Message, cx: &mut Context<ReplicatedCommit>) {
         match self.leader_of(group) {
             Some(leader) if leader == cx.id() => self.next.push_back(Next::Hear(message)),
             Some(leader) => cx.send(leader, message),
+            // The link to the leader may be dead. The other nodes pass the message on.
+            None if cx.revision() > Revision::Sixth => cx.peers().for_each(|peer| cx.send(peer, message.clone())),
             None => {}
         }
     }
@@ -236,6 +241,15 @@ impl Member {
             Some(txn) => format!("in doubt about {txn}: only the coordinator can know the decision"),
             None => "has no open transactions".to_owned(),
         }
+    }
+}
+
+/// Returns the group whose leader must get a message.
+fn addressee(message: &Message) -> Group {
+    match message {
+        Message::AskSite { site, .. } | Message::SiteDecision { site, .. } => group_of(*site),
+        Message::SiteVote { .. } | Message::SiteInquiry { .. } => COORDINATOR,
+        other => panic!("{other:?} is not between groups"),
     }
 }
 

@@ -11,7 +11,8 @@
 //! starts to act for its group after it has applied all entries committed in earlier terms (`Raft::leads_up_to_date`).
 //!
 //! **Messages.** Leaders send messages to leaders. Each node finds another group's leader through its own replica of
-//! that group. If that information is outdated, the message has no effect and is repeated later.
+//! that group. If it knows none, it asks all nodes to pass the message on. One that misses the leader is repeated
+//! later.
 //!
 //! - The coordinator's leader starts a transaction for a client's request and asks the sites to prepare
 //!   ([`AskSite`](super::Message::AskSite)). A site's leader takes the locks and appends the site's part to its log.
