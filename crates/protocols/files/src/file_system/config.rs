@@ -185,8 +185,10 @@ impl Protocol for FileSystem {
     }
 
     fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
-        let why = "the masters do not read through their log";
-        let mut unused = vec![("raft.reads", why), ("raft.clock_drift", why)];
+        let mut unused = Vec::new();
+        if config.masters == 1 {
+            unused.extend(["raft.reads", "raft.clock_drift"].map(|key| (key, "a single master confirms no reads")));
+        }
         if config.copies == 1 {
             unused.extend(["clones", "clone_time"].map(|key| (key, "`copies` is 1, so no chunk is cloned")));
         }

@@ -9,7 +9,7 @@ use super::node::Cx;
 use super::versions::{Goal, Lease, Renewal};
 use crate::families::chunked_files::{Chunk, FileFact, Op, Reply};
 use splitbrain_consensus::v1::raft::{Next, Replica};
-use splitbrain_core::node::{Nanos, NodeId, Revision, SortedMap};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, Revision, SortedMap};
 use splitbrain_parts::session::Standing;
 use splitbrain_parts::waiting::Waiting;
 
@@ -25,6 +25,8 @@ pub struct Master {
     /// Clients that wait for a chunk or a lease, and snapshots that wait for the end of leases. They ask again.
     lookups: Vec<(NodeId, Lookup)>,
     snapshots: Waiting<(Op, NodeId)>,
+    /// Readers that wait until the other masters have confirmed this one, each with the name of that question.
+    readers: Vec<(RequestId, NodeId, Lookup)>,
 }
 
 impl Master {
@@ -42,7 +44,14 @@ impl Master {
     /// Applies committed entries, and follows changes of the leadership.
     pub fn catch_up(&mut self, cx: Cx) {
         self.took_over = self.took_over.filter(|_| self.log.as_ref().is_some_and(Replica::leads));
-        while let Some(Next::Execute(command)) = self.log.as_mut().and_then(|log| log.next((), cx)) {
+        while let Some(next) = self.log.as_mut().and_then(|log| log.next((), cx)) {
+            let command = match next {
+                Next::Execute(command) => command,
+                Next::Confirmed(name) => {
+                    self.on_confirmed(name, cx);
+                    continue;
+                }
+            };
             self.metadata.apply(&command, cx.config()).into_iter().for_each(|fact| cx.fact(fact));
             if self.took_over.is_some() {
                 self.react(&command, cx);
@@ -174,6 +183,25 @@ impl Master {
         }
     }
 
+    /// Asks whether this master still leads. Leases keep writers from a master that has been replaced, but not readers.
+    fn confirm_for(&mut self, client: NodeId, lookup: Lookup, cx: Cx) {
+        let Some(log) = &mut self.log else { return };
+        let name = log.confirm((), cx.stable().life, cx);
+
+        // A client has one open request, so it has given up the earlier ones.
+        let is_given_up = |other: RequestId| other.client == lookup.request.client && other != lookup.request;
+        self.readers.retain(|(_, _, other)| !is_given_up(other.request));
+        self.readers.push((name, client, lookup));
+    }
+
+    fn on_confirmed(&mut self, name: RequestId, cx: Cx) {
+        let Some(place) = self.readers.iter().position(|(own, ..)| *own == name) else { return };
+        let (_, client, lookup) = self.readers.remove(place);
+        if self.took_over.is_some() {
+            self.locate(client, lookup, cx);
+        }
+    }
+
     pub fn on_message(&mut self, from: NodeId, message: ToMaster, cx: Cx) {
         let acts = self.took_over.is_some();
         match message {
@@ -184,6 +212,9 @@ impl Master {
                     cx.send(from, Message::Client(ToClient::Result(request, reply)));
                 }
                 self.append(Command::Request(request, op, from), cx);
+            }
+            ToMaster::Locate(lookup) if acts && lookup.intent == Intent::Read && has_rivals(cx) => {
+                self.confirm_for(from, lookup, cx);
             }
             ToMaster::Locate(lookup) if acts || self.log.is_none() => self.locate(from, lookup, cx),
             ToMaster::Heartbeat { stamp, at, chunks, extend } => {
@@ -265,4 +296,8 @@ fn find(metadata: &Metadata, lookup: &Lookup) -> Option<(u32, Option<Chunk>)> {
     let last = file.keys().next_back().filter(|_| lookup.intent == Intent::Append);
     let index = last.map_or(lookup.index, |last| lookup.index.max(*last));
     Some((index, file.get(&index).copied()))
+}
+
+fn has_rivals(cx: Cx) -> bool {
+    cx.config().masters > 1 && cx.revision() > Revision::Sixth
 }

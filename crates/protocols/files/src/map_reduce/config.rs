@@ -101,6 +101,9 @@ impl Protocol for MapReduce {
         ("few-copies", &["local-maps-first", "map attempts next to their input"]),
     ];
 
+    /// The protocol assumes that a worker whose heartbeats arrive can also be reached by the others.
+    const NOT_UNDER: &'static [&'static str] = &["dead-link"];
+
     fn features() -> Vec<Feature> {
         // The shadow master is cut off from the master, so a worker that has to ask it does not find its input.
         let stale_inputs =

@@ -4,7 +4,7 @@ use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Swap};
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Locking};
 use splitbrain_consensus::v1::raft::{LogMessage, Next, Replica, Timer};
-use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::node::{NodeId, Revision, SortedMap};
 
 /// The content of a register.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -24,6 +24,8 @@ pub struct Registers(SortedMap<Lock, Register>);
 pub(super) struct Server {
     replica: Replica,
     registers: Registers,
+    /// The swaps that this leader has appended, and not executed yet.
+    proposed: Vec<Swap>,
 }
 
 impl Registers {
@@ -60,7 +62,7 @@ impl Registers {
 
 impl Server {
     pub(super) fn start(cx: Cx<'_, '_, CompareAndSwap>) -> Self {
-        Server { replica: Replica::start((), cx), registers: Registers::default() }
+        Server { replica: Replica::start((), cx), registers: Registers::default(), proposed: Vec::new() }
     }
 
     pub(super) fn registers(&self) -> &Registers {
@@ -88,7 +90,10 @@ impl Server {
         match message {
             // The leader may be a former one, and its register old. Then the swap that follows will fail.
             Message::Read { lock, owner } => self.answer(lock, owner, cx),
+            // While the log commits nothing, repetitions would pile up, and take long to work off.
+            Message::Swap(swap) if self.proposed.contains(&swap) && cx.revision() > Revision::Sixth => {}
             Message::Swap(swap) => {
+                self.proposed.push(swap.clone());
                 let life = cx.stable().life;
                 self.replica.append((), life, swap, cx);
                 self.execute(cx);
@@ -99,8 +104,12 @@ impl Server {
 
     /// Executes the committed swaps. The leader answers their clients.
     fn execute(&mut self, cx: Cx<'_, '_, CompareAndSwap>) {
+        if !self.replica.leads() {
+            self.proposed.clear();
+        }
         while let Some(next) = self.replica.next((), cx) {
             let Next::Execute(swap) = next else { continue };
+            self.proposed.retain(|proposed| *proposed != *swap);
             let version = self.registers.register(swap.lock).version;
             if version == swap.expected || cx.config().bugs.makes(Bug::VersionNotChecked) {
                 self.registers.change(&swap, &mut |fact| cx.fact(fact));

@@ -251,7 +251,8 @@ impl Locking for Redis {
         });
         vec![
             Feature::of("interrupted-demotions", demotions).only_under(&["crash-inside-steps"]),
-            Feature::config("failover", json!({ "failover": "400ms" })),
+            // No majority decides a failover. Servers that never meet again both stay masters.
+            Feature::config("failover", json!({ "failover": "400ms" })).not_under(&["dead-link"]),
             Feature::config("no-renewal", json!({ "renew": false })),
             Feature::config("short-leases", json!({ "ttl": "200ms" })),
             Feature::config("long-sections", json!({ "work": "150ms" })),

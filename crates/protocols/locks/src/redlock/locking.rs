@@ -239,7 +239,7 @@ impl Locking for Majority {
             Feature::config("in-memory", json!({ "persistent": false })).one_of("tokens"),
             Feature::of("fenced-and-lossy", lossy).one_of("tokens"),
             Feature::of("slow-disks", slow_disks),
-            Feature::config("three-servers", json!({ "servers": 3 })),
+            Feature::config("three-servers", json!({ "servers": 3 })).tested_by(&["walk", "dead-node", "dead-link"]),
             // Two clients can each get exactly half of the servers.
             Feature::config("four-servers", json!({ "servers": 4 })),
             Feature::config("long-sections", json!({ "work": "500ms" })),

@@ -59,6 +59,7 @@ mod message;
 mod mistakes;
 mod node;
 mod protocol;
+mod signs;
 mod state;
 mod surveys;
 mod turns;

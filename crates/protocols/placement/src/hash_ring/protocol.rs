@@ -3,6 +3,7 @@
 use crate::families::placement::Scheme;
 use crate::hash_ring::workload::{MEASURE_NEEDS, PLAIN_WORKLOAD};
 use crate::hash_ring::{Config, HashRing, bugs, features};
+use splitbrain_core::node::sign::Sign;
 use splitbrain_core::node::{
     BugCount, Delays, Feature, Harness, MemberKeys, Nanos, NodeId, NodeRole, PlantedBug, Protocol, SortedMap,
     StateConstraint, schema_of,
@@ -37,6 +38,10 @@ impl Protocol for HashRing {
 
     fn features() -> Vec<Feature> {
         features::features()
+    }
+
+    fn signs(config: &Config) -> Vec<Sign<Self>> {
+        super::signs::signs(config)
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {

@@ -21,6 +21,7 @@ pub(super) fn features() -> Vec<Feature> {
     vec![
         back_and_forth(),
         roaming_readers(),
+        patient_writers(),
         Feature::config("write-back", json!({ "write_back": true })),
         Feature::config("no-read-repair", json!({ "read_repair": false })),
         Feature::config("rare-anti-entropy", json!({ "anti_entropy": "1s" })),
@@ -58,4 +59,15 @@ fn roaming_readers() -> Feature {
         "run": { "for": "40s" },
     });
     Feature::of("roaming-readers", scenario).reserved_for(&["outdated-node", "episodes"])
+}
+
+/// Every write arrives once, and its client waits for the answer. With `write_back`, the store is then linearizable.
+fn patient_writers() -> Feature {
+    let scenario = json!({
+        "config": { "write_back": true, "patience": "30s" },
+        "network": { "loss": 0, "duplication": 0 },
+        "workload": { "clients": 4, "keys": 1, "think": "0s", "operations": 200, "timeout": "60s", "deadline": "60s" },
+        "expect": { "holds": ["all", "linearizable"] },
+    });
+    Feature::of("patient-writers", scenario).reserved_for(&["priorities"])
 }

@@ -4,7 +4,7 @@
 //! considered crashed by mistake, so keys must move. Still, W - 1 crashes lose no acknowledged write. A read returns
 //! the latest completed write or a concurrent one, so each key is a *regular* register (Lamport 1986). The store is not
 //! linearizable, because a read does not write back what it has seen. With `write_back` it does, and the store is
-//! linearizable as long as no request is repeated.
+//! linearizable as long as no client repeats a write or gives one up.
 //!
 //! **The papers.** Giuseppe DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store* (2007), sections 4.2
 //! to 4.9: the ring with virtual nodes, preference lists, N, R and W, anti-entropy, administrators and transfers. Two
@@ -92,6 +92,7 @@ mod mistakes;
 mod node;
 mod protocol;
 mod replica;
+mod signs;
 mod state;
 mod transfer;
 mod waits;

@@ -3,6 +3,7 @@
 use crate::hash_table::config::rounds_to_all;
 use crate::hash_table::{Config, HashTable, bugs, constraints, features};
 use splitbrain_core::marks::{FormerBehaviour, Revision};
+use splitbrain_core::node::sign::Sign;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Harness, Leaders, MemberKeys, Nanos, Need, NodeId, NodeRole, PlantedBug,
     Protocol, StateConstraint, schema_of,
@@ -30,6 +31,10 @@ impl Protocol for HashTable {
 
     fn features() -> Vec<Feature> {
         features::features()
+    }
+
+    fn signs(config: &Config) -> Vec<Sign<Self>> {
+        super::signs::signs(config)
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {

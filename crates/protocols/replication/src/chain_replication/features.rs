@@ -25,7 +25,7 @@ pub(super) fn features() -> Vec<Feature> {
     ]
 }
 
-/// Reads need no confirmation, while many clients use few keys. A fault or a lost message could remove a live server,
+/// Reads need no confirmation, while many clients use few keys. Any fault but a crash could remove a live server,
 /// which `fail_stop` rules out.
 fn fail_stop(name: &'static str, apportioned: bool) -> Feature {
     let scenario = json!({
@@ -33,7 +33,8 @@ fn fail_stop(name: &'static str, apportioned: bool) -> Feature {
         "network": { "loss": 0 },
         "workload": { "clients": 8, "operations": 4000, "keys": 2, "mix": { "get": 4, "put": 1 }, "think": "5ms" },
     });
-    Feature::of(name, scenario).reserved_for(&["calm"]).one_of("calm")
+    let only_crashes = &["calm", "rolling-restart", "total-failure", "dead-node"];
+    Feature::of(name, scenario).only_under(only_crashes).tested_by(&["calm", "dead-node"]).one_of("calm")
 }
 
 /// Many clients read one key at all servers while it changes.

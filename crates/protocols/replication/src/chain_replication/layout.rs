@@ -45,6 +45,9 @@ impl Layout for Chain {
     fn bug(mistake: Mistake) -> Option<Bug> {
         bugs::of(mistake)
     }
+    /// The protocol assumes that the tail can reach every server that the view servers hear.
+    const NOT_UNDER: &'static [&'static str] = &["dead-link"];
+
     fn features() -> Vec<Feature> {
         features::features()
     }

@@ -1,7 +1,7 @@
 //! A server copies its log to others, commits what all of them have, and watches which of them are in sync.
 
 use crate::views::{Change, Copies, Cx, End, Layout, Message, Mistake, Progress, Role, Server, ViewNode};
-use splitbrain_core::node::{Context, NodeId};
+use splitbrain_core::node::{Context, NodeId, Revision};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact};
 
 impl<L: Layout> Server<L> {
@@ -61,6 +61,9 @@ impl<L: Layout> Server<L> {
     pub(super) fn send_heartbeats(&mut self, cx: Cx<'_, '_, L>) {
         let shared = L::shared(cx.config());
         self.review_in_sync(cx);
+        if cx.revision() > Revision::Sixth {
+            self.await_near_servers(cx);
+        }
 
         cx.fact(LogFact::Ticked { watches: true });
         for progress in &mut self.copies.progress {
@@ -73,6 +76,23 @@ impl<L: Layout> Server<L> {
             for server in shared.view_servers() {
                 cx.send(server, Message::Propose(proposed.clone()));
             }
+        }
+    }
+
+    /// Lets commits wait for the servers outside that have what was committed at the last heartbeat. While clients
+    /// write, the commit index would otherwise move on before each of their acknowledgements.
+    fn await_near_servers(&mut self, cx: Cx<'_, '_, L>) {
+        let before = std::mem::replace(&mut self.copies.commit_before, self.commit);
+        let Copies { progress, needed, .. } = &self.copies;
+        let is_near = |server: &NodeId| {
+            let Progress { next, matched, missed } = progress[server.index()];
+            !needed.has(*server) && next.is_some() && missed == 0 && matched >= before
+        };
+        let near = Self::copied_by(cx).into_iter().filter(is_near).collect();
+
+        // A server that has fallen silent holds nothing up any more.
+        if !std::mem::replace(&mut self.copies.awaited, near).without(near).is_empty() {
+            self.advance(cx);
         }
     }
 
@@ -133,7 +153,7 @@ impl<L: Layout> Server<L> {
             missed >= shared.misses && L::makes_if(cx.config(), Mistake::BackupDropped, || matched < last)
         };
         let copied = || {
-            let others = self.copies.needed.nodes().filter(|server| !dropped(server));
+            let others = self.copies.needed.union(self.copies.awaited).nodes().filter(|server| !dropped(server));
             others.map(|server| progress[server.index()].matched).min().unwrap_or(last).min(last)
         };
 

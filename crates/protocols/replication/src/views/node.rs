@@ -164,6 +164,8 @@ impl<L: Layout> Protocol for ViewNode<L> {
         within: |_, disk| disk.is_small(),
     }];
 
+    const NOT_UNDER: &'static [&'static str] = L::NOT_UNDER;
+
     fn features() -> Vec<Feature> {
         L::features()
     }
@@ -259,6 +261,11 @@ impl<L: Layout> Protocol for ViewNode<L> {
     fn steady_bound(config: &L::Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
         let rounds = (delays.message_max + delays.sync_max) * u64::from(nodes + 4) * 4;
         Some(rounds + delays.refusal_max * 2 + L::shared(config).change(nodes, delays) * 4)
+    }
+
+    /// A server joins within twenty heartbeats. The view servers may first need some elections.
+    fn due_bound(config: &L::Config, _: &Delays) -> Option<Nanos> {
+        Some(L::shared(config).ping * 24 + L::raft(config).election_timeout.max * 5)
     }
 
     /// Twice the way to a server, on to the primary, through all servers, and back.

@@ -73,6 +73,10 @@ pub struct Copies {
     /// The servers that must acknowledge an entry before this server can commit it: those in sync, and those that it
     /// has proposed.
     pub(super) needed: NodeSet,
+    /// The servers outside that follow closely. Commits wait for them, until they have all that is committed.
+    pub(super) awaited: NodeSet,
+    /// The commit index at the last heartbeat.
+    pub(super) commit_before: Index,
     /// The end of its own log at the beginning of the view. Everything that was committed in earlier views is up to
     /// here.
     pub(super) began: Index,
@@ -117,7 +121,8 @@ impl fmt::Display for Shown {
 impl Copies {
     /// Begins a view with no knowledge about the others.
     pub(super) fn new(nodes: u32, needed: NodeSet, began: Index) -> Self {
-        Copies { progress: vec![Progress::default(); nodes as usize], needed, began, proposed: None }
+        let progress = vec![Progress::default(); nodes as usize];
+        Copies { progress, needed, awaited: NodeSet::default(), commit_before: began, began, proposed: None }
     }
 }
 
