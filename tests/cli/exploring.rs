@@ -152,3 +152,81 @@ fn options_that_do_not_fit_get_their_cause() {
         assert!(ran.code == 2 && ran.err.contains(cause), "{words}: {}", ran.err);
     }
 }
+
+/// Splits the arguments in a row of the manual, as a shell does.
+fn words_of(text: &str) -> Vec<&str> {
+    let parts = text.split('\'').enumerate();
+    parts
+        .flat_map(|(place, part)| if place % 2 == 1 { vec![part] } else { part.split_whitespace().collect() })
+        .collect()
+}
+
+#[test]
+#[ignore = "core: `.ci/run core` runs it"]
+fn each_feature_of_the_manual_has_its_states_and_its_bug() {
+    let manual = std::fs::read_to_string("docs/find-failures.md").unwrap();
+    let table = manual.lines().skip_while(|line| !line.starts_with("| feature | start |")).skip(2);
+    let rows = Vec::from_iter(table.take_while(|line| !line.is_empty()));
+    assert!(rows.len() > 15);
+
+    for row in rows {
+        let cells = Vec::from_iter(row.split('|').map(|cell| cell.trim().trim_matches('`')));
+        let [_, _, start, bounds, states, bug, _] = cells[..] else { panic!("{row}") };
+        let search = |more: &[&str]| -> Ran {
+            let common = "--at-most-once --crashes 0 --in-flight 3 --json -j1";
+            let words = [&["explore"], &words_of(start)[..], &words_of(bounds), &words_of(common), more].concat();
+            crate::program().current_dir("examples/explore").args(words).output().unwrap().into()
+        };
+
+        let correct = search(&[]);
+        assert_eq!((correct.code, correct.json()["states"].to_string()), (0, states.replace(',', "")), "{row}");
+        assert_eq!(search(&["--bug", bug]).code, 1, "{row}");
+    }
+}
+
+#[test]
+fn a_counterexample_begins_with_the_schedule() {
+    let words = "examples/explore/raft.yaml --after-schedule --crashes 0 --bug no-up-to-date-check";
+    let found = violation("after", words);
+    assert_eq!(
+        (&found["check"], &found["schedule"][4]),
+        (&json!("leader-completeness"), &json!("deliver n2->n1 AppendResponse#1"))
+    );
+}
+
+#[test]
+fn timers_bound_a_search() {
+    let states = |timers: u32| passes(&format!("raft --set nodes=2 --crashes 0 --timers {timers}"))["states"].as_u64();
+    assert!(states(1) < states(2));
+    assert_eq!(explore("raft --crashes 0 --timers 0").code, 5);
+}
+
+#[test]
+fn a_start_that_cannot_be_played_is_bad_input() {
+    for (words, why) in [
+        ("raft --after-schedule", "the scenario has no `schedule`"),
+        (
+            "examples/explore/raft.yaml --after-schedule --set config.check_quorum=true",
+            "`deliver n2->n1 Vote#1`: it was not sent",
+        ),
+    ] {
+        let ran = explore(words);
+        assert!(ran.code == 2 && ran.err.contains(why), "{words}: {}", ran.err);
+    }
+}
+
+#[test]
+fn an_option_that_never_acts_makes_a_search_vacuous() {
+    for (protocol, option) in [
+        ("raft", "snapshot_every=100"),
+        ("raft", "reads=read-index"),
+        ("multi-paxos", "snapshot_every=100"),
+        ("hash-table", "write_back=true"),
+    ] {
+        let ran = explore(&format!(
+            "{protocol} --crashes 0 --timers 1 --at-most-once --in-flight 1 --requests put --set config.{option}"
+        ));
+        let key = option.split_once('=').unwrap().0;
+        assert!(ran.code == 5 && ran.out.contains(&format!("`config.{key}` never acted")), "{}{}", ran.out, ran.err);
+    }
+}

@@ -21,6 +21,10 @@ pub struct Bounds {
     pub duplicates: bool,
     /// Whether `eventually` assumes that crashed nodes restart.
     pub fair_restarts: bool,
+    /// The number of timers that may fire.
+    pub timers: Option<u32>,
+    /// The number of lines in the schedule from whose end the search begins.
+    pub start: Option<usize>,
 }
 
 /// A request with the nodes at which it may arrive.
@@ -42,6 +46,8 @@ impl Bounds {
             crashes: search.crashes,
             crashes_in_steps: options.crashes_in_steps && search.crashes > 0,
             fair_restarts: options.fair_restarts,
+            timers: options.timers,
+            start: None,
             duplicates: search.messages == Messages::Set,
         };
         for (node, id, op) in &search.requests {
@@ -79,6 +85,12 @@ impl Bounds {
             crashes => format!("at most {crashes} crashes, {when}"),
         };
         let messages = if self.duplicates { "any number of times" } else { "at most once" };
-        format!("{nodes}; {crashes}; a message arrives {messages}")
+        let timers = match self.timers {
+            None => String::new(),
+            Some(0) => "no timer fires; ".to_owned(),
+            Some(1) => "at most 1 timer fires; ".to_owned(),
+            Some(timers) => format!("at most {timers} timers fire; "),
+        };
+        format!("{nodes}; {crashes}; {timers}a message arrives {messages}")
     }
 }

@@ -7,13 +7,13 @@ use crate::judge::{Broken, NO_PANIC};
 use crate::learner::{Learner, Stop};
 use crate::model::AnySearch;
 use crate::options::Findings;
-use crate::path::schedule;
+use crate::path::{Written, schedule};
 use crate::report::{Ended, Report, Violation};
 use crate::seen::{Shard, shard_of};
 use crate::states::{Queue, Segment, State};
 use crate::symmetry::Symmetry;
 use crate::threads::Threads;
-use crate::{liveness, room};
+use crate::{liveness, room, start};
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 
 /// Runs a search to its end.
@@ -55,6 +55,8 @@ pub(super) struct Breadth<'a> {
     pub threads: &'a Threads,
     pub learner: Learner<'a>,
     pub seen: Vec<Shard>,
+    /// The lines that lead to the first state.
+    pub start: Written,
     /// The states within the state constraint. Those that are expanded stay only for the check of `eventually`.
     pub queue: Queue,
     /// For each state that is or was in the queue, how it was reached.
@@ -81,6 +83,7 @@ impl<'a> Breadth<'a> {
             threads,
             learner: Learner::new(search, symmetry),
             seen: Shard::all(),
+            start: Written::default(),
             queue: Queue::default(),
             origins: Vec::new(),
             started: u32::MAX,
@@ -98,13 +101,16 @@ impl<'a> Breadth<'a> {
 
     /// Starts all nodes, in order. If a node makes a choice when it starts, there are several initial states.
     fn boot(&mut self) -> Result<(), Stop> {
-        let words = self.learner.all_down()?;
+        let mut words = self.learner.all_down()?;
+        if let Some(lines) = self.search.start {
+            words = start::play(&mut self.learner, words, lines, &mut self.start)?;
+        }
         let mut first = Segment::default();
         first.push(State { fingerprint: self.learner.tables().fingerprint(&words), words: &words });
         self.queue.append(first);
         self.origins.push(Origin { parent: 0, transition: 0 });
 
-        for node in 0..self.search.nodes as usize {
+        for node in (0..self.search.nodes as usize).filter(|_| self.search.start.is_none()) {
             self.learner.booting = Some(node);
             self.expand_level()?;
         }
@@ -188,7 +194,7 @@ impl<'a> Breadth<'a> {
         findings.reached = judge.tally.results.reached().to_vec();
         findings.undecided.clone_from(&judge.tally.undecided);
         if let Some(stop) = stop {
-            self.end(&mut findings.report, stop);
+            self.end(&mut findings, stop);
         }
 
         // A step that was not tried may end a cycle, so the search must not have skipped any choice.
@@ -196,13 +202,13 @@ impl<'a> Breadth<'a> {
         if self.search.options.eventually && !has_ended && !self.learner.memory.truncated {
             let checked = catch_panic(|| liveness::check(self, &mut findings));
             if let Err(stop) = checked.unwrap_or_else(|panic| Err(panicked(panic))) {
-                self.end(&mut findings.report, stop);
+                self.end(&mut findings, stop);
             }
         }
         findings
     }
 
-    fn end(&self, report: &mut Report, stop: Stop) {
+    fn end(&self, Findings { report, unplayable, .. }: &mut Findings, stop: Stop) {
         report.ended = match stop {
             Stop::Depth => Ended::Depth,
             Stop::States => Ended::States,
@@ -211,6 +217,14 @@ impl<'a> Breadth<'a> {
             Stop::Violation(Origin { parent, transition }, broken) => {
                 report.violation = Some(self.violation(&[self.path_to(parent), vec![transition]].concat(), broken));
                 Ended::Violation
+            }
+            Stop::ViolationInSchedule(broken) => {
+                report.violation = Some(self.violation(&[], broken));
+                Ended::Violation
+            }
+            Stop::Unplayable(line, why) => {
+                *unplayable = Some((line, why));
+                Ended::Interrupted
             }
             Stop::Panicked(evidence) => {
                 report.violation = Some(Violation { invariant: NO_PANIC.to_owned(), evidence, schedule: Vec::new() });
@@ -223,10 +237,11 @@ impl<'a> Breadth<'a> {
     /// Returns a violation with the schedule of a path. The schedule is empty if its steps cannot be written as text.
     pub fn violation(&self, path: &[u32], broken: Broken) -> Violation {
         let Broken { invariant, mut evidence } = broken;
-        let schedule = catch_panic(|| schedule(self.search, &self.learner.memory, path)).unwrap_or_else(|panic| {
-            evidence += &format!(" (its schedule cannot be written: {})", panic.of_others());
-            Vec::new()
-        });
+        let schedule =
+            catch_panic(|| schedule(self.search, &self.learner.memory, &self.start, path)).unwrap_or_else(|panic| {
+                evidence += &format!(" (its schedule cannot be written: {})", panic.of_others());
+                Vec::new()
+            });
         Violation { invariant: invariant.to_owned(), evidence, schedule }
     }
 

@@ -11,6 +11,7 @@ use splitbrain_core::spec::pattern::{Pattern, ToJson};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::{cannot_be_required, endless_syncs, never_happened, unrequested};
 use splitbrain_engine::observe::plain::without_braces;
+use splitbrain_scenario::STRICTER;
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt::{Debug, Display};
 
@@ -144,9 +145,12 @@ pub(super) struct Tally<'a> {
 
 impl<'a> Tally<'a> {
     fn new(search: &'a AnySearch) -> Self {
+        let unnamed =
+            STRICTER.iter().map(|name| (*name).to_owned()).filter(|name| !search.options.holds.contains(name));
+        let except = Vec::from_iter(search.except.iter().cloned().chain(unnamed));
         Tally {
             search,
-            results: CheckResults::new(search.family.invariants, search.except),
+            results: CheckResults::new(search.family.invariants, &except),
             reached: vec![false; search.family.facts.len()],
             requests: BTreeSet::new(),
             at_start: BTreeSet::new(),

@@ -19,6 +19,10 @@ pub(super) enum Stop {
     Memory,
     Interrupted,
     Violation(Origin, Broken),
+    /// The schedule from whose end the search would begin violates an invariant itself.
+    ViolationInSchedule(Broken),
+    /// Its line with this index cannot be played, for this reason.
+    Unplayable(usize, String),
     /// Two nodes are not interchangeable after all. The search starts again.
     Asymmetry(Asymmetry),
     /// Code of the protocol or its family panicked outside a step.
@@ -66,7 +70,7 @@ impl<'a> Learner<'a> {
     pub fn all_down(&mut self) -> Result<Vec<u32>, Stop> {
         let search = self.search;
         let losses = if search.options.eventually { search.options.losses } else { 0 };
-        let mut words = vec![self.judge.first(), search.crashes, losses];
+        let mut words = vec![self.judge.first(), search.crashes, losses, search.options.timers.unwrap_or(0)];
         for id in NodeId::all(search.nodes) {
             words.push(self.memory.local(search.model.unstarted(id), true));
         }

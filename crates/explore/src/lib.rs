@@ -35,6 +35,7 @@
 //! | `breadth`, `batch`, `chunk`, `successors` | the search itself, which shares the known steps among threads |
 //! | `symmetry`, `mirror`, `canonical` | find, verify and use the groups of interchangeable nodes |
 //! | `liveness` | looks for fair cycles after the search |
+//! | `start` | plays the schedule from whose end a search begins |
 //! | `path` | writes a counterexample as a schedule |
 
 mod batch;
@@ -61,6 +62,7 @@ mod requests;
 mod room;
 mod scenario;
 mod seen;
+mod start;
 mod states;
 mod step;
 mod successors;

@@ -1,13 +1,16 @@
 //! Remembers the results of steps, so that each event is executed only once for each local state.
 
+mod answers;
+
 use crate::intern::{AnyValue, Interner, Part};
 use crate::model::{AnySearch, Event, ItemView, Status, Successor};
 use crate::pairs::Pairs;
 use crate::plan::Messages;
 use crate::report::Report;
 use crate::room;
-use crate::states::{CRASHES_LEFT, LOSSES_LEFT};
-use crate::successors::{Cause, PER_CRASH, PER_LOSS};
+use crate::states::{CRASHES_LEFT, LOSSES_LEFT, TIMERS_LEFT};
+use crate::successors::{Cause, PER_CRASH, PER_LOSS, PER_TIMER};
+use answers::next_answers;
 use splitbrain_core::node::{Choices, NodeId};
 use splitbrain_engine::cluster::panics::catch_panic;
 use std::collections::VecDeque;
@@ -41,7 +44,7 @@ impl Span {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reach {
     Nothing,
-    /// It sends nothing, and uses up no crash or loss.
+    /// It sends nothing, and uses up no crash, loss or timer.
     Node,
     Cluster,
 }
@@ -60,9 +63,10 @@ pub(super) struct Transition {
     /// The items that leave the network: one, or all copies of a request that arrives only once.
     pub leaves: Option<Leaving>,
     pub reach: Reach,
-    /// Whether the transition uses up a crash, or a loss.
+    /// Whether the transition uses up a crash, a loss, or a timer.
     pub crashes: bool,
     pub loses: bool,
+    pub fires: bool,
     pub node: NodeId,
     pub event: Event,
     /// The number of effects after which the node crashes within the step.
@@ -79,10 +83,12 @@ pub(super) struct Leaving {
 }
 
 impl Transition {
-    /// Returns whether a state has the crash or the loss left that this transition needs.
+    /// Returns whether a state has the crash, the loss and the timer left that this transition needs.
     #[inline]
     pub fn is_possible(&self, words: &[u32]) -> bool {
-        (!self.crashes || words[CRASHES_LEFT] > 0) && (!self.loses || words[LOSSES_LEFT] > 0)
+        (!self.crashes || words[CRASHES_LEFT] > 0)
+            && (!self.loses || words[LOSSES_LEFT] > 0)
+            && (!self.fires || words[TIMERS_LEFT] > 0)
     }
 }
 
@@ -321,12 +327,14 @@ impl<'a> Memory<'a> {
         let leaves = self.leaving(event, is_ignored).map(|item| self.with_copies(item));
         let gone = leaves.into_iter().flat_map(|Leaving { first, count }| first..first + count);
         let (crashes, loses) = (matches!(event, Event::Crash) || cut.is_some(), matches!(event, Event::Lose(_)));
+        let fires = matches!(event, Event::Fire { .. }) && self.search.options.timers.is_some();
         let change = (self.locals.fingerprint(local).wrapping_sub(self.locals.fingerprint(before)))
             .wrapping_sub(gone.fold(0, |sum, item| self.items.fingerprint(item).wrapping_add(sum)))
             .wrapping_sub(if crashes { PER_CRASH } else { 0 })
-            .wrapping_sub(if loses { PER_LOSS } else { 0 });
+            .wrapping_sub(if loses { PER_LOSS } else { 0 })
+            .wrapping_sub(if fires { PER_TIMER } else { 0 });
 
-        let reach = match (crashes || loses || !sent.is_empty(), is_ignored && leaves.is_none()) {
+        let reach = match (crashes || loses || fires || !sent.is_empty(), is_ignored && leaves.is_none()) {
             (true, _) => Reach::Cluster,
             (false, true) => Reach::Nothing,
             (false, false) => Reach::Node,
@@ -352,6 +360,7 @@ impl<'a> Memory<'a> {
             reach,
             crashes,
             loses,
+            fires,
             node,
             event,
             cut,
@@ -381,36 +390,5 @@ impl<'a> Memory<'a> {
             Event::Receive(item) => (self.search.messages == Messages::Bag).then_some(item),
             Event::Boot | Event::Restart | Event::Crash | Event::Fire { .. } => None,
         }
-    }
-}
-
-/// Advances to the next combination of answers, like an odometer. Increases the last answer that can grow, and removes
-/// those after it, because different questions may follow. Returns false after the last combination.
-fn next_answers(answers: &mut Vec<u64>, asked: &[u64]) -> bool {
-    assert_eq!(answers.len(), asked.len(), "every question has been answered");
-    let Some(place) = (0..asked.len()).rev().find(|place| answers[*place] + 1 < asked[*place]) else { return false };
-    answers.truncate(place + 1);
-    answers[place] += 1;
-    true
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn answers_are_counted_through_even_where_one_decides_what_is_asked_next() {
-        // The first choice has 3 options. After the second option, there is another choice with 2 options.
-        let asked = |answers: &[u64]| if answers.first() == Some(&1) { vec![3, 2] } else { vec![3] };
-        let (mut answers, mut seen) = (vec![], vec![]);
-        loop {
-            let asked = asked(&answers);
-            answers.resize(asked.len(), 0);
-            seen.push(answers.clone());
-            if !next_answers(&mut answers, &asked) {
-                break;
-            }
-        }
-        assert_eq!(seen, [vec![0], vec![1, 0], vec![1, 1], vec![2]]);
     }
 }

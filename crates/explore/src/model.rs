@@ -8,6 +8,7 @@ use splitbrain_core::node::{Choices, NodeId, RequestId};
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::Panic;
+use splitbrain_engine::run::schedule::ScheduleStep;
 use std::fmt::{Debug, Display};
 
 /// A [`Search`](crate::Search) of any protocol.
@@ -19,6 +20,8 @@ pub(super) struct AnySearch<'a> {
     pub crashes: u32,
     /// The number of requests.
     pub requests: usize,
+    /// The schedule from whose end the search begins. Its requests follow the others in [`Model::request`].
+    pub start: Option<&'a [ScheduleStep<usize>]>,
     pub depth: u32,
     pub states: usize,
     pub memory: usize,

@@ -40,6 +40,11 @@ pub struct Options {
     pub requests_at: Vec<NodeId>,
     /// In the search of a scenario: the requests, such as `put` or `get k1 at n2`. They replace the drawn ones.
     pub requests: Vec<String>,
+    /// The maximum number of timers that fire, over all nodes. In the search of a scenario, it replaces the default
+    /// state constraint of a built-in protocol.
+    pub timers: Option<u32>,
+    /// In the search of a scenario: begins at the end of its schedule. All limits count from there.
+    pub after_schedule: bool,
     /// Whether a request arrives at only one of its nodes, because its client never repeats it.
     #[doc(hidden)]
     pub requests_arrive_once: bool,
@@ -54,6 +59,10 @@ impl Options {
             Some("`eventually` cannot be combined with `in_flight`: that limit would lose messages forever")
         } else if self.eventually && self.skips_ignored {
             Some("`eventually` cannot be combined with `skips_ignored`: a message that comes too early must count")
+        } else if self.eventually && self.timers.is_some() {
+            Some("`eventually` cannot be combined with `timers`: a node may need one more to recover")
+        } else if self.symmetry && self.after_schedule {
+            Some("`symmetry` cannot be combined with `after_schedule`: the schedule tells the nodes apart")
         } else if self.in_flight == Some(0) {
             Some("`in_flight` is 0, so no message could arrive: expected at least 1")
         } else {
@@ -97,6 +106,10 @@ pub struct Findings {
     /// Whether the design assumes that messages are on time, which the search does not.
     #[doc(hidden)]
     pub assumes_timing: bool,
+    /// The options that have never acted, each with what is missing.
+    pub(crate) idle_options: Vec<(&'static str, &'static str)>,
+    /// The index of the first line of the schedule that cannot be played, and the reason.
+    pub(crate) unplayable: Option<(usize, String)>,
 }
 
 impl Findings {
@@ -115,6 +128,8 @@ impl Findings {
             reached: Vec::new(),
             unchecked: Vec::new(),
             assumes_timing: false,
+            idle_options: Vec::new(),
+            unplayable: None,
         }
     }
 }

@@ -4,6 +4,7 @@ use crate::Options;
 use splitbrain_core::node::{ClientId, Harness, NodeId, Op, Protocol, Purpose, RequestId, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::run::schedule::{ScheduleStep, parse_with};
 
 /// The clients of a search. Each makes one request.
 pub struct Clients<'a, N: Protocol> {
@@ -11,7 +12,7 @@ pub struct Clients<'a, N: Protocol> {
     pub config: &'a N::Config,
     /// The size of the cluster.
     pub nodes: u32,
-    /// The number of keys, unless a history is checked.
+    /// The number of keys for transactions, unless a history is checked.
     pub keys: u32,
     /// The number of requests to draw if the options list none.
     pub count: u32,
@@ -37,24 +38,36 @@ impl<N: Protocol<Family: FamilySpec>> Clients<'_, N> {
     /// # Errors
     /// If a listed request is invalid.
     pub fn requests(&self) -> Result<Vec<(NodeId, RequestId, Op<N>)>, String> {
+        self.requests_after(&[])
+    }
+
+    /// Returns them for other clients, and with other values, than those of the `earlier` requests.
+    pub(crate) fn requests_after(
+        &self,
+        earlier: &[(NodeId, RequestId, Op<N>)],
+    ) -> Result<Vec<(NodeId, RequestId, Op<N>)>, String> {
         let harness = N::harness(self.config, self.nodes);
         let kinds = harness.abilities.operations.map_or(N::Family::OPERATIONS, |chosen| chosen.mixed);
 
-        // A history of a few requests shows something only if they use the same key.
-        let mut generator =
-            <N::Family as FamilySpec>::Generator::new(if self.options.histories { 1 } else { self.keys });
+        // A few requests meet only if they use the same key. But a transaction on one key has only one site.
+        let keys = if N::Family::HAS_DOUBTS && !self.options.histories { self.keys } else { 1 };
+        let mut generator = <N::Family as FamilySpec>::Generator::new(keys);
         if let Some(config) = N::configuration(self.config).filter(|_| harness.abilities.operations.is_some()) {
             generator.configured(&config);
         }
 
+        let first = earlier.iter().map(|(_, request, _)| request.client.index() as u32 + 1).max().unwrap_or(0);
+        let is_new = |op: &Op<N>| N::Family::reads_only(op) || earlier.iter().all(|(_, _, other)| other != op);
         let mut all = Vec::new();
         for (Wanted { op, at }, number) in
-            wanted(self.count, self.nodes, kinds, &harness, self.options)?.iter().zip(0..)
+            wanted(self.count, self.nodes, kinds, &harness, self.options)?.iter().zip(first..)
         {
             let client = ClientId::new(number);
             let op = match op {
                 WantedOp::Drawn(kind) => {
-                    generator.draw(*kind, client, &mut Stream::new(0, Purpose::Client, number.into()))
+                    let mut draws = Stream::new(0, Purpose::Client, number.into());
+                    let mut draw = || generator.draw(*kind, client, &mut draws);
+                    (0..earlier.len()).map(|_| draw()).find(is_new).unwrap_or_else(draw)
                 }
                 WantedOp::Written(text) => N::Family::parse_op(text)?,
             };
@@ -106,4 +119,25 @@ fn kind_of_request(number: usize, kinds: usize, options: &Options) -> usize {
         return (number + 1) % kinds;
     }
     if number % 2 == 1 { 0 } else { 1 + number / 2 % (kinds - 1) }
+}
+
+/// A request of a schedule, with its node and the text of its operation.
+type WrittenRequest = (NodeId, RequestId, String);
+
+/// Reads a schedule. Returns its steps, in which each request is its index, and the text of each request.
+pub(crate) fn steps_of(
+    lines: &[String],
+    nodes: u32,
+) -> Result<(Vec<ScheduleStep<usize>>, Vec<WrittenRequest>), String> {
+    let (mut steps, mut requests) = (Vec::new(), Vec::new());
+    for line in lines {
+        steps.push(match parse_with(line, nodes, |op| Ok(op.to_owned()))?.what {
+            ScheduleStep::Request(node, request, op) => {
+                requests.push((node, request, op));
+                ScheduleStep::Request(node, request, requests.len() - 1)
+            }
+            _ => parse_with(line, nodes, |_| Ok(0))?.what,
+        });
+    }
+    Ok((steps, requests))
 }

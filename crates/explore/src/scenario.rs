@@ -1,6 +1,8 @@
 //! Searches the cluster of a scenario. Uses its configuration and expectations, but not its faults and times.
 
-use crate::{Clients, Ended, Explorable, Findings, Messages, Options, Report, Search, design, explore_with};
+use crate::requests::steps_of;
+use crate::typed::{Given, explore_given};
+use crate::{Clients, Ended, Explorable, Findings, Messages, Options, Report, Search, design};
 use splitbrain_core::node::{BugCount, NodeId, Op, Protocol, RequestId, StateConstraint};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::pattern::Pattern;
@@ -86,6 +88,7 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
     let (config, design) = (prepared.config_of::<N>(), prepared.harness().design);
     let options = &design.as_ref().map_or_else(|| options.clone(), |design| design::options_for(design, options));
 
+    let constraints = if has_numeric_bounds(limits, options) && design.is_none() { &[] } else { constraints };
     let constraint = find_constraint(constraints, limits.constraint.as_deref());
     let constraint = constraint.map_err(|problem| prepared.scenario().error(vec![problem]))?;
     let file = &prepared.scenario().file;
@@ -100,13 +103,14 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
         let findings = Findings::of(Report::of_nothing(Ended::Memory));
         return Ok(conclude(findings, constraint.text, file, options, Vec::new()));
     }
+    let error = |problem| prepared.scenario().error(vec![problem]);
+    let given = given::<N>(file, config, options).map_err(|why| error(Problem::at("schedule", why)))?;
     let clients = Clients::<N> { config, nodes: file.nodes, keys: file.workload.keys, count: limits.requests, options };
-    let requests = catch_panic(|| clients.requests()).map_err(|panic| {
+    let requests = catch_panic(|| clients.requests_after(&given.requests)).map_err(|panic| {
         let (family, panic) = (N::Family::NAME, panic.of_others());
         Problem::at("workload", format!("the family `{family}` panics as it draws operations: {panic}"))
     });
-    let requests = requests.and_then(|requests| requests.map_err(|why| Problem::at("--requests", why)));
-    let requests = requests.map_err(|problem| prepared.scenario().error(vec![problem]))?;
+    let requests = requests.map_err(error)?.map_err(|why| error(Problem::at("--requests", why)))?;
 
     let mut search = Search::<N> {
         messages: if limits.bag { Messages::Bag } else { Messages::Set },
@@ -123,10 +127,13 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
     let options = &Options { holds: file.expect.holds.clone(), ..options.clone() };
     let findings = match &design {
         Some(design) => {
-            Findings { assumes_timing: design.assumes.timing, ..design::explore(design, &mut search, options) }
+            Findings { assumes_timing: design.assumes.timing, ..design::explore(design, &mut search, options, &given) }
         }
-        None => explore_with(&search, options),
+        None => explore_given(&search, options, &given),
     };
+    if let (Some((index, why)), Some(lines)) = (&findings.unplayable, &file.schedule) {
+        return Err(error(Problem::at(format!("schedule[{index}]"), format!("`{}`: {why}", lines[*index]))));
+    }
     let is_idle = search.requests.is_empty() && !findings.report.checked.is_empty() && findings.checks_after_start == 0;
     let unreached = design.as_ref().map(|design| design::unreached(design, &prepared.except, &findings));
     let text = if design.is_some_and(|design| !design.has_constraint) { ALL_STATES } else { constraint.text };
@@ -140,11 +147,36 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
     Ok(explored)
 }
 
+/// A constraint counts from the first start, so numbers replace the default one.
+fn has_numeric_bounds(limits: &Limits, options: &Options) -> bool {
+    limits.constraint.is_none() && (options.timers.is_some() || options.after_schedule)
+}
+
+fn given<N: Protocol<Family: FamilySpec> + Explorable>(
+    file: &ScenarioFile,
+    config: &N::Config,
+    options: &Options,
+) -> Result<Given<N>, String> {
+    let mut given = Given { start: None, requests: Vec::new(), signs: N::signs(config) };
+    if let Some(lines) = file.schedule.as_ref().filter(|_| options.after_schedule) {
+        let (steps, requests) = steps_of(lines, file.nodes)?;
+        given.start = Some(steps);
+        for (node, request, op) in requests {
+            given.requests.push((node, request, N::Family::parse_op(&op)?));
+        }
+    }
+    Ok(given)
+}
+
 /// Returns the reasons why a scenario cannot be searched with these options.
 fn problems(file: &ScenarioFile, options: &Options) -> Vec<Problem> {
     let mut problems = not_searched(&file.expect);
     if !file.node_config.is_empty() {
         problems.push(Problem::at("node_config", "the search gives all nodes the same settings: use `hunt`"));
+    }
+    if options.after_schedule && file.schedule.as_ref().is_none_or(Vec::is_empty) {
+        let why = "the scenario has no `schedule`: `play` and `trace --format schedule` write one";
+        problems.push(Problem::at("--after-schedule", why));
     }
     problems.extend(options.conflict().map(|conflict| Problem::at("options", conflict)));
     for node in options.requests_at.iter().filter(|node| node.index() >= file.nodes as usize) {
@@ -169,6 +201,8 @@ fn conclude(
     let mut vacuous = missing(&file.expect, needed, &findings);
     let bugs = bugs.into_iter().filter(|bug| bug.acted == 0);
     vacuous.extend(bugs.map(|bug| format!("the planted bug `{}` never took effect", bug.bug)));
+    let idle = findings.idle_options.iter();
+    vacuous.extend(idle.map(|(option, missing)| format!("`config.{option}` never acted: {missing} within the bounds")));
     if options.eventually && findings.waiting == 0 {
         vacuous.push("no node ever waited for anything, so `--eventually` had nothing to check".to_owned());
     }

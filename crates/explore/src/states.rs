@@ -1,7 +1,7 @@
 //! States as lists of numbers, and the queue of the states to expand.
 //!
-//! A state consists of its judgement, the numbers of remaining crashes and losses, the local state of each node, and
-//! the items in flight in ascending order. (A bag may contain an item several times.)
+//! A state consists of its judgement, the numbers of remaining crashes, losses and timers, the local state of each
+//! node, and the items in flight in ascending order. (A bag may contain an item several times.)
 
 use crate::room;
 use std::collections::VecDeque;
@@ -13,8 +13,10 @@ pub(super) const JUDGEMENT: usize = 0;
 pub(super) const CRASHES_LEFT: usize = 1;
 /// The index of the number of messages that may still be lost.
 pub(super) const LOSSES_LEFT: usize = 2;
+/// The index of the number of timers that may still fire, if there is a limit.
+pub(super) const TIMERS_LEFT: usize = 3;
 /// The index of the first local state.
-pub(super) const LOCALS: usize = 3;
+pub(super) const LOCALS: usize = 4;
 
 #[derive(Clone, Copy)]
 pub(super) struct State<'w> {

@@ -87,7 +87,7 @@ fn down<N: Explorable>(before: &Local<N>) -> Local<N> {
 
 /// Executes one event. With `cut`, the node crashes after this number of effects.
 pub(super) fn step<N: Explorable>(
-    Typed { search, options }: &Typed<N>,
+    Typed { search, options, .. }: &Typed<N>,
     items: &Interner,
     before: &Local<N>,
     event: Event,

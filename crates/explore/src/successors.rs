@@ -3,12 +3,13 @@
 
 use crate::memory::{Leaving, NOTHING, Reach, Results, Span, Transition};
 use crate::pairs::Pairs;
-use crate::states::{CRASHES_LEFT, JUDGEMENT, LOCALS, LOSSES_LEFT, State};
+use crate::states::{CRASHES_LEFT, JUDGEMENT, LOCALS, LOSSES_LEFT, State, TIMERS_LEFT};
 use crate::symmetry::Symmetry;
 
-/// What each remaining crash, and each remaining loss, adds to a fingerprint. Any two large odd numbers will do.
+/// What each remaining crash, loss and timer adds to a fingerprint. Any large odd numbers will do.
 pub(super) const PER_CRASH: u128 = 0x9E37_79B9_7F4A_7C15_F39C_C060_5CED_C835;
 pub(super) const PER_LOSS: u128 = 0xD6E8_FEB8_6659_FD93_2545_F491_4F6C_DD1D;
+pub(super) const PER_TIMER: u128 = 0xC2B2_AE3D_27D4_EB4F_1656_67B1_9E37_79F9;
 
 /// What can make a node take a step.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -147,6 +148,7 @@ impl Tables<'_> {
         after[JUDGEMENT] = judgement;
         after[CRASHES_LEFT] -= u32::from(transition.crashes);
         after[LOSSES_LEFT] -= u32::from(transition.loses);
+        after[TIMERS_LEFT] -= u32::from(transition.fires);
         after[LOCALS + transition.node.index()] = transition.local;
 
         let in_flight = LOCALS + self.nodes;
@@ -167,7 +169,8 @@ impl Tables<'_> {
         let (locals, in_flight) = words[LOCALS..].split_at(self.nodes);
         let mut sum = self.judgement_prints[words[JUDGEMENT] as usize]
             .wrapping_add(PER_CRASH.wrapping_mul(words[CRASHES_LEFT].into()))
-            .wrapping_add(PER_LOSS.wrapping_mul(words[LOSSES_LEFT].into()));
+            .wrapping_add(PER_LOSS.wrapping_mul(words[LOSSES_LEFT].into()))
+            .wrapping_add(PER_TIMER.wrapping_mul(words[TIMERS_LEFT].into()));
         for local in locals {
             sum = sum.wrapping_add(self.local_prints[*local as usize]);
         }

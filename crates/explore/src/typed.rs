@@ -10,11 +10,14 @@ use crate::options::{Findings, Options};
 use crate::plan::{Explorable, Search};
 use crate::report::Report;
 use crate::step::{self, Item, Local, Observation, Stepped};
-use splitbrain_core::node::{Choices, Digest, NodeId, Op, Outcome, Reply};
+use splitbrain_core::node::sign::{AfterStep, Sign};
+use splitbrain_core::node::{Choices, Digest, NodeId, Op, Outcome, Reply, RequestId};
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::oracle::{Observed, Oracle};
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::Panic;
+use splitbrain_engine::run::schedule::ScheduleStep;
+use std::cell::RefCell;
 use std::fmt::Debug;
 
 /// Searches every interleaving, breadth first, until it finds a violation, reaches a limit, or has visited all states.
@@ -32,11 +35,26 @@ pub fn explore<N: Explorable>(search: &Search<N>) -> Report {
 /// # Panics
 /// Panics in the same case as [`explore`], and if the options have a [conflict](Options::conflict).
 pub fn explore_with<N: Explorable>(search: &Search<N>, options: &Options) -> Findings {
+    explore_given(search, options, &Given { start: None, requests: Vec::new(), signs: Vec::new() })
+}
+
+/// What only the search of a scenario has.
+pub(super) struct Given<N: Explorable> {
+    /// The schedule from whose end the search begins.
+    pub start: Option<Vec<ScheduleStep<usize>>>,
+    /// Its requests. Their indexes follow those of the search.
+    pub requests: Vec<(NodeId, RequestId, Op<N>)>,
+    pub signs: Vec<Sign<N>>,
+}
+
+pub(super) fn explore_given<N: Explorable>(search: &Search<N>, options: &Options, given: &Given<N>) -> Findings {
     if let Some(conflict) = options.conflict() {
         panic!("{conflict}");
     }
+    let typed = Typed { search, options, given, idle: RefCell::new(given.signs.iter().collect()) };
     let mut findings = explore_any(&AnySearch {
-        model: &Typed { search, options },
+        model: &typed,
+        start: given.start.as_deref(),
         family: Outline::of::<N::Family>(),
         nodes: search.nodes,
         messages: search.messages,
@@ -50,7 +68,8 @@ pub fn explore_with<N: Explorable>(search: &Search<N>, options: &Options) -> Fin
         options,
         history_checks: history_checks(search, options),
     });
-    findings.bounds = Bounds::of(search, options);
+    findings.bounds = Bounds { start: given.start.as_ref().map(Vec::len), ..Bounds::of(search, options) };
+    findings.idle_options = typed.idle.borrow().iter().map(|sign| (sign.option, sign.missing)).collect();
     findings
 }
 
@@ -72,6 +91,37 @@ fn history_checks<N: Explorable>(search: &Search<N>, options: &Options) -> Vec<&
 pub(super) struct Typed<'a, N: Explorable> {
     pub search: &'a Search<N>,
     pub options: &'a Options,
+    given: &'a Given<N>,
+    /// The signs that no step has shown yet.
+    idle: RefCell<Vec<&'a Sign<N>>>,
+}
+
+impl<N: Explorable> Typed<'_, N> {
+    fn requests(&self) -> impl Iterator<Item = &(NodeId, RequestId, Op<N>)> {
+        self.search.requests.iter().chain(&self.given.requests)
+    }
+
+    fn look_for_signs(&self, Stepped { local, sent, observed, .. }: &Stepped<N>) {
+        let Some(node) = &local.node else { return };
+        let mut step =
+            AfterStep { node, disk: &local.stable, sent: Vec::new(), facts: Vec::new(), has_answered_read: false };
+        for item in sent {
+            if let Item::<N>::Message { message, .. } = item.get() {
+                step.sent.push(message);
+            }
+        }
+        for observation in observed {
+            match observation {
+                Observation::Fact(fact) => step.facts.push(fact),
+                Observation::Answered(request, Outcome::Done(_)) => {
+                    step.has_answered_read |=
+                        self.requests().any(|(_, id, op)| id == request && N::Family::reads_only(op));
+                }
+                _ => {}
+            }
+        }
+        self.idle.borrow_mut().retain(|sign| !(sign.is_in)(&step));
+    }
 }
 
 /// The observations of one step, and the node that took it.
@@ -100,7 +150,7 @@ impl<N: Explorable> Model for Typed<'_, N> {
     }
 
     fn request(&self, place: usize) -> AnyValue {
-        let (to, request, op) = self.search.requests[place].clone();
+        let (to, request, op) = self.requests().nth(place).expect("the index of a request").clone();
         AnyValue::new(Item::<N>::Request { to, request, op })
     }
 
@@ -128,7 +178,11 @@ impl<N: Explorable> Model for Typed<'_, N> {
         cut: Option<u32>,
         choices: &mut Choices,
     ) -> Successor {
-        successor(step::step(self, items, before.get(), event, cut, choices))
+        let stepped = step::step(self, items, before.get(), event, cut, choices);
+        if stepped.within && !self.idle.borrow().is_empty() {
+            self.look_for_signs(&stepped);
+        }
+        successor(stepped)
     }
 
     fn panicked(&self, before: &AnyValue, panic: Panic) -> Successor {

@@ -77,6 +77,10 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
         format!("requests   {}", findings.bounds.requests_in_words()),
         format!("limits     {}", findings.bounds.limits_in_words()),
     ];
+    if let Some(length) = findings.bounds.start {
+        let ignored = "without its times, syncs, cuts and lost replies";
+        lines.insert(0, format!("start      the end of the schedule of {}, {ignored}", count(length as u64, "line")));
+    }
     if !findings.unchecked.is_empty() && findings.report.violation.is_none() {
         lines.push(format!("untested   `{}`; `--eventually` tests that", findings.unchecked.join("`, `")));
     }
@@ -172,6 +176,12 @@ pub fn json_with(scenario: &Scenario, explored: &Explored, options: &Options) ->
         "duplicates": duplicates,
         "untested": findings.unchecked,
     });
+    if let Some(timers) = findings.bounds.timers {
+        json["bounds"]["timers"] = timers.into();
+    }
+    if let Some(lines) = findings.bounds.start {
+        json["bounds"]["after_lines"] = lines.into();
+    }
     json["lazy_writes"] = findings.has_lazy_writes.into();
     if options.symmetry {
         json["interchangeable"] = serde_json::json!(findings.interchangeable);

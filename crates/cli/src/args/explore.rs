@@ -35,6 +35,12 @@ pub(crate) struct ExploreArgs {
     /// Named state constraint, which limits the search [default: the protocol's first]
     #[arg(long, alias = "horizon", value_name = "NAME")]
     pub constraint: Option<String>,
+    /// Maximum number of timers that fire. Replaces the default constraint of a built-in protocol
+    #[arg(long, value_name = "N", conflicts_with = "eventually")]
+    pub timers: Option<u32>,
+    /// Begin at the end of the scenario's schedule, and count all limits from there. `--timers` is then 1 by default
+    #[arg(long, conflicts_with = "symmetry")]
+    pub after_schedule: bool,
     /// Deliver each message at most once instead of any number of times
     #[arg(long = "at-most-once", alias = "bag")]
     pub bag: bool,
@@ -47,7 +53,7 @@ pub(crate) struct ExploreArgs {
     /// Treat states as one if they differ only in the names of interchangeable nodes
     #[arg(long)]
     pub symmetry: bool,
-    /// Check the history of the clients, such as for linearizability. All requests then use one key
+    /// Check the history of the clients, such as for linearizability
     #[arg(long)]
     pub histories: bool,
     /// Let nodes also crash between the writes, messages and replies of a step

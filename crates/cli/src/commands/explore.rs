@@ -37,6 +37,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     kept.forget_as_written();
     set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
 
+    if scenario.file.schedule.is_some() && !args.after_schedule {
+        say("note: the search ignores the schedule; `--after-schedule` begins at its end");
+    }
+
     let (code, verdict) = verdict(&explored, &limits);
     if args.json {
         let mut json = json_with(&scenario, &explored, &options);
@@ -90,6 +94,9 @@ fn options(args: &ExploreArgs) -> Options {
     options.losses = args.losses.unwrap_or(0);
     options.in_flight = args.in_flight;
     options.skips_ignored = args.skip_ignored;
+    options.after_schedule = args.after_schedule;
+    let needs_bound = args.after_schedule && args.constraint.is_none() && !args.eventually;
+    options.timers = args.timers.or(needs_bound.then_some(1));
     options.requests_at.clone_from(&args.requests_at);
     options.requests.clone_from(&args.requests.listed);
     options
@@ -129,6 +136,9 @@ fn verdict(Explored { exploration, findings, .. }: &Explored, limits: &Limits) -
         Ended::Violation | Ended::Exhausted => match &exploration.expects {
             Some(expected) => {
                 (1, format!("expectation not met: no violation of {expected} exists within the state constraint"))
+            }
+            None if exploration.vacuous.is_empty() && findings.bounds.timers.is_some() => {
+                (0, "pass: no violation within the bounds".to_owned())
             }
             None if exploration.vacuous.is_empty() => (0, "pass: no violation within the state constraint".to_owned()),
             None => (5, format!("vacuous: {}", exploration.vacuous.join("; "))),

@@ -46,7 +46,7 @@ fn report_cycle(breadth: &Breadth, state: u32, cycle: &[u32], findings: &mut Fin
     let violation = breadth.violation(&[&prefix, cycle].concat(), Broken { invariant: EVENTUALLY, evidence: reason });
 
     let lines = if violation.schedule.is_empty() { &[][..] } else { &prefix };
-    findings.cycle_start = Some(schedule(breadth.search, &breadth.learner.memory, lines).len());
+    findings.cycle_start = Some(schedule(breadth.search, &breadth.learner.memory, &breadth.start, lines).len());
     findings.report.violation = Some(violation);
     findings.report.ended = Ended::Violation;
 }
@@ -86,7 +86,8 @@ fn continue_beyond(breadth: &mut Breadth, states: &[u32], findings: &mut Finding
                     "{reason}; every fair continuation leaves the state constraint, and the nodes still wait after up \
                      to {STEPS_MAX} more steps without faults"
                 ));
-                findings.unresolved = schedule(breadth.search, &breadth.learner.memory, &breadth.path_to(*number));
+                findings.unresolved =
+                    schedule(breadth.search, &breadth.learner.memory, &breadth.start, &breadth.path_to(*number));
             }
         }
         break;
