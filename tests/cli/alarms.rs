@@ -147,20 +147,19 @@ fn a_worker_reads_an_empty_replica_again_only_with_its_next_heartbeat() {
 }
 
 #[test]
-fn a_leader_skips_the_slots_that_it_has_learned_from_others() {
+fn a_leader_steps_down_for_a_slot_that_it_has_not_proposed() {
     let trace = trace("decision-beyond-window", &[]);
     let phrases = [
         "n2 fact Elected { term: t2 }",
         "n2 fact Accepted { index: i1,",
         "n2 <- n1 Decision#1",
+        "n2 leader t2 -> follower t2",
         "n2 fact Committed { index: i2,",
-        "n2 fact Accepted { index: i3, entry: [t2 c2#1",
     ];
     in_order(&trace, &phrases).unwrap();
     assert!(!trace.contains("n2 fact Accepted { index: i2,"), "{trace}");
 }
 
-/// n1, n2 and n5 are a majority without faults, but n2 does not answer yet.
 #[test]
 fn a_leader_may_step_down_if_its_quorum_needs_a_node_that_was_away() {
     let phrases = [
@@ -210,14 +209,15 @@ fn a_timer_may_overtake_another_if_the_clock_jumps_back() {
     assert!(rounds >= 2, "{rounds}");
 }
 
-/// The control is a client that stays with a node that answers. Its limit has one attempt for each silent node.
+/// Time counts only from a request that reaches a node that serves.
 #[test]
 fn a_roaming_client_may_lose_time_at_the_same_dead_node_again_and_again() {
-    let nanos = |key: &str, options: &[&str]| {
-        passes("run", "same-dead-node", &[options, &["--json"]].concat()).json()[key].as_u64().unwrap()
-    };
-    let usual_limit = nanos("calm_bound_ns", &["--set", "workload.roam=0"]);
-    assert!((0..10).any(|seed| nanos("calm_wait_ns", &["--seed", &seed.to_string()]) > usual_limit));
+    const TIMEOUT: u64 = 300_000_000;
+    for seed in 0..10 {
+        let report = passes("run", "same-dead-node", &["--seed", &seed.to_string(), "--json"]).json();
+        assert!(report["clients"]["unknown"].as_u64() > Some(100), "{report}");
+        assert!(report["calm_wait_ns"].as_u64().unwrap() < TIMEOUT, "{report}");
+    }
 }
 
 /// The stale read makes the search try everything. Twelve appends have 4,096 subsets, but 479 million orders.

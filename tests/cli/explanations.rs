@@ -240,9 +240,9 @@ fn explain_knows_every_label() {
 
 #[test]
 fn explain_knows_the_features_that_a_hunt_draws() {
-    let hunted = splitbrain(&["hunt", "raft", "--bug", "no-up-to-date-check", "--no-shrink"]);
+    let hunted = splitbrain(&["hunt", "raft", "--bug", "direct-switch", "--no-shrink"]);
     let (features, _) = hunted.value("  drawn").split_once(';').unwrap();
-    assert!(features.contains("joint-changes"), "{features}");
+    assert!(features.contains("moves"), "{features}");
     for feature in features.split(", ") {
         assert_eq!(splitbrain(&["explain", feature]).code, 0, "{feature}");
     }

@@ -3,6 +3,7 @@
 mod alarms;
 mod as_written;
 mod assertions_of_servers;
+mod audits;
 mod availability;
 mod bad_input;
 mod bad_scripts;
@@ -96,6 +97,7 @@ mod untested;
 mod usual_charts;
 mod verdicts;
 mod viewing;
+mod walks;
 mod workloads_of_servers;
 mod writing;
 

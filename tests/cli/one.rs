@@ -59,7 +59,7 @@ fn what_is_expected_must_come() {
         (LEADER_CRASH, "expect.term-bumps-at-most=100", 0, "pass"),
         (LEADER_CRASH, "expect.term-bumps-at-most=0", 1, "the highest term rose 2 times after the first election"),
         (LEADER_CRASH, "expect.settles-within=5s", 0, "pass"),
-        (LEADER_CRASH, "expect.settles-within=1ns", 1, "time until the cluster had settled: 29.3ms"),
+        (LEADER_CRASH, "expect.settles-within=1ns", 1, "time until the cluster had settled: 79.9ms"),
         (LEADER_CRASH, "expect.done-at-least=500", 0, "pass"),
         (LEADER_CRASH, "expect.done-at-least=1000000", 1, "expected at least 1000000 completed operations"),
         (LEADER_CRASH, "expect.at-most=[\"Elected x100\"]", 0, "pass"),

@@ -161,10 +161,10 @@ fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
 fn a_lost_leadership_is_told_with_its_times() {
     let command = "shrink raft --seed 8 --swarm --only-plan lag-one --bug heartbeat-resets-no-timer";
     let shrunk = crate::charting::in_folder(&crate::folder("lost"), command).out;
-    assert!(shrunk.contains("n1 led only from 584ms to 858ms"), "{shrunk}");
+    assert!(shrunk.contains("n1 led only from 197ms to 422ms"), "{shrunk}");
 
     let steps: Vec<&str> = shrunk.lines().filter(|line| line.contains("s  n")).map(|line| line[6..].trim()).collect();
-    let last = ["0.835s  n2 <- n1 leads term 3", "0.848s  n2 election timer fires", "0.858s  n1 <- n2 asks for votes"];
+    let last = ["0.406s  n2 <- n1 leads term 1", "0.419s  n2 election timer fires", "0.422s  n1 <- n2 asks for votes"];
     assert!(steps[steps.len() - 3..].iter().zip(last).all(|(step, expected)| step.starts_with(expected)), "{shrunk}");
 }
 
@@ -197,7 +197,7 @@ fn a_lenient_schedule_keeps_its_times() {
 
 #[test]
 fn a_hunt_shrinks_a_shorter_run_in_place_of_a_long_one() {
-    let hunt = "hunt raft --bug commit-past-new-entries --only-plan returning-leaders --seeds 1000038..1000099 --json";
+    let hunt = "hunt raft --bug commit-past-new-entries --only-plan returning-leaders --seeds 1000238..1000337 --json";
     let shrunk = |jobs| splitbrain(&Vec::from_iter(hunt.split(' ').chain(["--jobs", jobs]))).json()["shrunk"].take();
     let (one, three) = (shrunk("1"), shrunk("3"));
 

@@ -50,6 +50,7 @@ fn all_kinds() -> Vec<(Fault, Value)> {
         (splitbrain::faults::Join::new().on(node), json!({})),
         (splitbrain::faults::Leave::new().on(node), json!({})),
         (splitbrain::faults::Transfer::new().on(node), json!({})),
+        (splitbrain::faults::Walk::new(SECOND).into(), json!({ "pace": "1s" })),
     ]
 }
 

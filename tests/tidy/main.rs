@@ -395,8 +395,15 @@ fn folder_of(protocol: &str) -> String {
 }
 
 /// Expectations that can catch bugs which only slow down or stop a protocol.
-const SLOWNESS: &[&str] =
-    &["stalls", "leader-within", "unavailable-at-most", "term-bumps-at-most", "settles-within", "done-at-least"];
+const SLOWNESS: &[&str] = &[
+    "stalls",
+    "at-most",
+    "leader-within",
+    "unavailable-at-most",
+    "term-bumps-at-most",
+    "settles-within",
+    "done-at-least",
+];
 
 /// Exactly one line of the protocol must activate a planted bug.
 fn one_line_per_bug(protocol: &str, bug: &str, source: &BTreeMap<String, String>) {

@@ -17,8 +17,9 @@ fn a_released_protocol_passes_every_item_of_the_traits_on() {
         let body = text.split(&format!("\npub trait {name}: ")).nth(1).unwrap().split("\n}").next().unwrap();
         let items = body.lines().filter_map(|line| line.strip_prefix("    fn ").or(line.strip_prefix("    const ")));
         for item in items.filter_map(|item| item.split(['(', ':']).next()) {
-            // `former_names!` has the last two.
-            assert!(words.contains(&item) || ["backed", "pace"].contains(&item), "{name}::{item}");
+            // `former_names!` has the first two. Only a search of a scenario reads `signs`, and it takes the inner
+            // protocol.
+            assert!(words.contains(&item) || ["backed", "pace", "signs"].contains(&item), "{name}::{item}");
         }
     }
 }
