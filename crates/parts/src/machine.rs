@@ -51,6 +51,7 @@ impl Machine {
     }
 
     /// Returns whether a request has been executed.
+    #[inline]
     pub fn standing(&self, request: RequestId) -> Standing<'_, Reply> {
         match self.sessions.standing(request) {
             Standing::Executed(reply) => Standing::Executed(&reply.what),
@@ -113,6 +114,7 @@ impl Machine {
     }
 
     /// Notes the reply to the latest request of a session.
+    #[inline(always)]
     fn remember(&mut self, request: RequestId, reply: Reply) {
         let hash = Digest::fingerprint(&(request.client, request.sequence, &reply));
         let before = self.sessions.executed(request, Hashed { what: reply, hash });
@@ -149,7 +151,7 @@ impl Machine {
     }
 
     fn change(&mut self, key: Key, how: impl FnOnce(&mut Vec<Element>)) {
-        let value = self.values.entry(key).or_default();
+        let value = self.values.entry_dense(key, key.0 as usize).or_default();
         how(&mut value.what);
         let before = value.hash;
         // A key with an empty value is the same as a missing key.

@@ -4,7 +4,8 @@
 //! the same decision about a repeated request. A client has only one request in progress, so one reply per session is
 //! enough. If a request is older than the last one, its client has given it up.
 
-use splitbrain_core::node::{ClientId, RequestId, SortedMap};
+use splitbrain_core::node::{ClientId, Entry, RequestId, SortedMap};
+
 /// The last request of each session, with its reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Sessions<R> {
@@ -31,7 +32,7 @@ impl<R> Default for Sessions<R> {
 impl<R> Sessions<R> {
     /// Returns whether the request has been executed.
     pub fn standing(&self, request: RequestId) -> Standing<'_, R> {
-        match self.last.get(&request.client) {
+        match self.last.get_dense(&request.client, request.client.index()) {
             Some((sequence, _)) if *sequence > request.sequence => Standing::Stale,
             Some((sequence, reply)) if *sequence == request.sequence => Standing::Executed(reply),
             Some(_) | None => Standing::Fresh,
@@ -47,12 +48,18 @@ impl<R> Sessions<R> {
     ///
     /// # Panics
     /// Panics if the request is not newer than the last one of its session.
+    #[inline]
     pub fn executed(&mut self, request: RequestId, reply: R) -> Option<(u32, R)> {
-        let before = self.last.insert(request.client, (request.sequence, reply));
-        if let Some((sequence, _)) = &before {
-            assert!(*sequence < request.sequence, "{request} was executed after request {sequence} of its session");
+        match self.last.entry_dense(request.client, request.client.index()) {
+            Entry::Occupied(last) => {
+                assert!(last.0 < request.sequence, "{request} was executed after request {} of its session", last.0);
+                Some(std::mem::replace(last, (request.sequence, reply)))
+            }
+            Entry::Vacant(place) => {
+                place.insert((request.sequence, reply));
+                None
+            }
         }
-        before
     }
 }
 

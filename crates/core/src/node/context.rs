@@ -173,7 +173,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.write_as(record, false);
     }
 
-    #[inline]
+    #[inline(always)]
     #[track_caller]
     fn write_as(&mut self, record: Record<N>, barrier: bool) {
         if self.sent {

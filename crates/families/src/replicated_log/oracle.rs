@@ -240,6 +240,7 @@ impl LogOracle {
         }
     }
 
+    #[inline(never)]
     fn snapshot(
         &mut self,
         node: NodeId,
@@ -268,6 +269,7 @@ impl LogOracle {
 
     /// Checks that installing a snapshot deletes no committed entries that are missing from it, and that the entries
     /// kept after the snapshot fit to it.
+    #[inline(never)]
     fn installed(&mut self, node: NodeId, (index, entry_term): (Index, Term), kept: bool, results: &mut CheckResults) {
         if self.slots.are_used() {
             self.learned(node, index, results);
@@ -303,6 +305,12 @@ impl LogOracle {
             results.met(place::LOG_TERMS_MONOTONE, 1);
             return results.met(place::LOG_MATCHING, 1);
         }
+        self.appended_first(node, index, entry, results);
+    }
+
+    /// Checks an entry that no other node has appended to the same log.
+    #[inline(never)]
+    fn appended_first(&mut self, node: NodeId, index: Index, entry: Entry, results: &mut CheckResults) {
         if let Command::Configure(configuration) = entry.command
             && self.elections.leads(node) == Some(entry.term)
         {
@@ -336,6 +344,13 @@ impl LogOracle {
             results.met(place::STATE_MACHINE_SAFETY, 1);
             return results.met(place::LEADER_COMPLETENESS, u64::from(newest.is_some()));
         }
+        self.commit_first(claim, results);
+    }
+
+    /// Checks a commit that does not merely repeat what is known.
+    #[inline(never)]
+    fn commit_first(&mut self, claim: Claim, results: &mut CheckResults) {
+        let newest = self.elections.newest();
         results.check(place::COMMIT_MONOTONE, self.committed.advanced(claim));
         let leads = self.elections.leads(claim.node);
         results.check(place::COMMIT_WITHIN_LOG, self.committed.within(claim, &self.logs, leads));

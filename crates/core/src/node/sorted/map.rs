@@ -147,6 +147,28 @@ impl<K: Ord, V> SortedMap<K, V> {
         search(&self.0, |(other, _)| other.borrow().cmp(key))
     }
 
+    #[inline]
+    fn place_of_dense(&self, key: &K, number: usize) -> Result<usize, usize> {
+        if self.0.get(number).is_some_and(|(other, _)| other == key) { Ok(number) } else { self.place(key) }
+    }
+
+    /// Does what [`SortedMap::get`] does. It needs no search if the map has exactly `number` smaller keys.
+    #[doc(hidden)]
+    #[inline]
+    pub fn get_dense(&self, key: &K, number: usize) -> Option<&V> {
+        self.place_of_dense(key, number).ok().map(|place| &self.0[place].1)
+    }
+
+    /// Does what [`SortedMap::entry`] does. It needs no search if the map has exactly `number` smaller keys.
+    #[doc(hidden)]
+    #[inline]
+    pub fn entry_dense(&mut self, key: K, number: usize) -> Entry<'_, K, V> {
+        match self.place_of_dense(&key, number) {
+            Ok(place) => Entry::Occupied(&mut self.0[place].1),
+            Err(place) => Entry::Vacant(Vacant { entries: &mut self.0, place, key }),
+        }
+    }
+
     /// The value of this key.
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where

@@ -69,6 +69,7 @@ impl Disk {
 impl Stable for Disk {
     type Record = Change;
 
+    #[inline]
     fn apply(&mut self, change: Change) {
         match change {
             Change::Term(term) => {
