@@ -242,7 +242,7 @@ fn explain_knows_every_label() {
 fn explain_knows_the_features_that_a_hunt_draws() {
     let hunted = splitbrain(&["hunt", "raft", "--bug", "direct-switch", "--no-shrink"]);
     let (features, _) = hunted.value("  drawn").split_once(';').unwrap();
-    assert!(features.contains("moves"), "{features}");
+    assert!(features.contains("moves") || features.contains("changes"), "{features}");
     for feature in features.split(", ") {
         assert_eq!(splitbrain(&["explain", feature]).code, 0, "{feature}");
     }

@@ -159,6 +159,8 @@ pub(crate) fn faults_of(
     let family = protocol.family.with_leaders(harness.leaders.as_ref().filter(|leaders| leaders.members.len() > 1));
     let lead = usual.lead.filter(|_| knows_leaders);
     let moments = FactRoles { append: protocol.append.or(usual.append), lead, ..usual };
+    // Other plans that name a leader or a follower are about leadership, but any node can die.
+    let knows_leaders = knows_leaders && (family.has_leaders || name != DEAD_NODE);
     let measure = Measure { base_timeout: config.base_timeout(), moments, knows_leaders };
     let unfit = |why: String| format!("the plan `{name}` does not fit here: {why}");
     let fault = |written: &Value| {

@@ -217,7 +217,7 @@ impl Swarm {
         for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")).chain(further) {
             apply_override(&mut scenario, change).ok()?;
         }
-        self.add_last_change_of_members(pace, draws, &scenario, &mut more_faults);
+        self.add_last_change_of_members(pace, draws, &mut scenario, &mut more_faults);
         // This follows the overrides, because a hunt selects each plan with an override that clears the faults.
         if let Some(Value::Array(more)) = more_faults {
             scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);

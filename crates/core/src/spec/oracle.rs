@@ -116,6 +116,27 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     fn unfinished(&self) -> Option<String> {
         None
     }
+    /// Returns the change of members that an administrator wants for good, if it is open and its nodes work.
+    #[doc(hidden)]
+    fn open_change(&self, works: &[bool]) -> Option<OpenChange> {
+        let _ = works;
+        None
+    }
+}
+
+/// The state of a change of members at one moment. Two such states show whether it is stuck.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OpenChange {
+    /// The wanted members and the present ones, in words.
+    pub what: String,
+    /// A hash that differs after each step of the change.
+    pub step: u64,
+    /// The longest time in which the administrator acts, and each node speaks.
+    pub pause: Nanos,
+    /// The number of committed items, and how far the slowest wanted member is from the end of the log.
+    pub committed: u64,
+    pub lag: u64,
 }
 
 /// Reads the configuration of a protocol for an oracle or a generator.

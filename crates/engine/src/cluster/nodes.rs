@@ -7,7 +7,7 @@ use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
 use crate::observe::story::Story;
 use splitbrain_core::node::{BugCount, NodeId, RequestId, Stream, external};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, OpenChange};
 use splitbrain_core::spec::picture::{Picture, Votes};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_core::spec::story::Setting;
@@ -133,6 +133,7 @@ pub(crate) trait AnyOracle {
     fn known(&self, survivors: &[bool]) -> u64;
     fn backlog(&self, survivors: &[bool]) -> Backlog;
     fn unfinished(&self) -> Option<String>;
+    fn open_change(&self, works: &[bool]) -> Option<OpenChange>;
     fn begin_story(&mut self, setting: &Setting);
     fn begin_picture(&mut self, setting: &Setting, picture: &mut Picture);
     fn add_to_story(&mut self, story: &mut Story);

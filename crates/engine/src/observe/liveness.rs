@@ -27,6 +27,7 @@
 //! many messages.
 
 mod leader;
+mod members;
 mod obligations;
 mod service;
 
@@ -192,6 +193,8 @@ pub(crate) struct LivenessMonitor {
     obligations: Vec<(u64, String, Nanos)>,
     /// Obligations with a lower number are obsolete.
     met_before: u64,
+    /// The latest look at an open change of members.
+    look: Option<members::Look>,
     /// The number of times that each check was made, in the order of [`LIVENESS`]. Checks that could not have failed
     /// are not counted: in a stable period that is shorter than the limit, no client can have waited too long.
     pub checked: [u64; LIVENESS.len()],
@@ -267,6 +270,7 @@ impl LivenessMonitor {
         self.known_to_all = self.known_to_all(moment).filter(|_| only_shrinks);
         self.period = period;
         self.obligations.clear();
+        self.look = None;
         self.served.fill(false);
         self.searches.fill(Search::default());
         (self.done, self.waited) = (0, Nanos::ZERO);

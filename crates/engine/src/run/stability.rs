@@ -53,6 +53,17 @@ impl World<'_> {
             StablePeriod { since: now, calm, ready, nodes, serving, only_leader }
         });
         self.transport.liveness.begin(period, self.moment());
+        self.look_at_change();
+    }
+
+    /// Checks that a change of members advances.
+    #[inline]
+    fn look_at_change(&mut self) {
+        if self.harness.administrator.is_some() && self.transport.liveness.may_look_at_change(self.moment()) {
+            let works = self.transport.liveness.nodes().cloned().unwrap_or_default();
+            let change = self.ask_oracle(|oracle| oracle.open_change(&works));
+            self.transport.liveness.look_at_change(change, self.transport.network.traffic.lost, self.moment());
+        }
     }
 
     /// Notes whether the cluster has a leader. One that is stopped, or cut off from half of the nodes, leads nobody.
@@ -94,6 +105,7 @@ impl World<'_> {
             return self.transport.liveness.begin(None, moment);
         }
         self.transport.liveness.end(self.clients.waits(), moment);
+        self.look_at_change();
         if self.transport.liveness.is_all_due(moment) {
             let unfinished = self.ask_oracle(|oracle| oracle.unfinished());
             self.transport.liveness.check_unfinished(unfinished, moment);
@@ -145,6 +157,7 @@ impl World<'_> {
             self.transport.liveness.take_back(finds);
             self.transport.liveness.begin(None, moment);
         }
+        self.look_at_change();
     }
 
     /// Returns the nodes with a fast clock that may be up to date. If such a node is deaf, it asks for votes before any

@@ -10,7 +10,7 @@ use crate::observe::story::Story;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, SortedSet, Stream};
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::losses::WriteTracker;
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, OpenChange, Oracle};
 use splitbrain_core::spec::picture::{Illustrator, Picture};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_core::spec::story::{Narrator, Setting};
@@ -263,6 +263,10 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
 
     fn unfinished(&self) -> Option<String> {
         self.oracle.unfinished()
+    }
+
+    fn open_change(&self, works: &[bool]) -> Option<OpenChange> {
+        self.oracle.open_change(works)
     }
 
     fn begin_story(&mut self, setting: &Setting) {

@@ -15,7 +15,7 @@ use crate::replicated_log::slots::Slots;
 use crate::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term, members};
 use crate::store::{Op, Reply};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_setting};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, OpenChange, Oracle, read_setting};
 use survivors::Wishes;
 
 /// The memory of all checks of the family.
@@ -137,6 +137,10 @@ impl Oracle<ReplicatedLog> for LogOracle {
 
     fn unfinished(&self) -> Option<String> {
         self.in_sync.as_ref()?.spares.overdue()
+    }
+
+    fn open_change(&self, works: &[bool]) -> Option<OpenChange> {
+        self.change_of_members(works)
     }
 }
 

@@ -4,6 +4,7 @@ use super::{Draws, Swarm, merge};
 use crate::plan::{DEAD_NODE, EPISODES, WALK, grammar};
 use serde_json::{Map, Value};
 use splitbrain_core::node::Feature;
+use splitbrain_engine::faults::declared::Target;
 
 /// The features of a variant.
 pub(super) struct Selection<'s> {
@@ -52,7 +53,11 @@ impl Swarm {
 
     /// Returns whether the plan of the scenario tests a feature of the protocol better than other plans do.
     pub fn tests_a_feature(&self) -> bool {
-        self.has_plan(DEAD_NODE) || self.choices.features.iter().any(|feature| self.tests(feature))
+        // A leader must replace a dead node, or let one that returns catch up.
+        let hits_follower =
+            self.plain.scenario().file.faults.iter().any(|fault| fault.target == Some(Target::Follower));
+        let tests_leaders = self.has_plan(DEAD_NODE) && hits_follower;
+        tests_leaders || self.choices.features.iter().any(|feature| self.tests(feature))
     }
 
     fn tests(&self, feature: &Feature) -> bool {

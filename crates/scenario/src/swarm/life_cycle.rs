@@ -1,14 +1,18 @@
 //! Gives variants an end state. Changes that never stop can hide a stall, because the next one ends it.
 
-use super::{Draws, Swarm, merge};
+use super::{Draws, Swarm, merge, part};
 use crate::plan::grammar::Episodes;
 use crate::plan::{DEAD_NODE, EPISODES, QUICK_PACE, WALK};
+use crate::{apply_override, full_path};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Feature, Nanos, Span};
 
 /// Most walks last longer than so many times their pace.
 const WALK_LENGTH: u64 = 12;
+
+/// So many base timeouts suffice to see that a change of members is stuck.
+const CHANGE_LENGTH: u64 = 40;
 
 impl Swarm {
     /// Only a swarm that varies the cluster has faults that never end.
@@ -22,7 +26,7 @@ impl Swarm {
         &self,
         pace: Nanos,
         draws: &Draws,
-        scenario: &Value,
+        scenario: &mut Value,
         faults: &mut Option<Value>,
     ) -> Option<()> {
         // A scenario without a plan lists exactly the faults that it wants.
@@ -37,9 +41,38 @@ impl Swarm {
         // A search sets the length of each walk, which must not move the change.
         let latest = if self.has_plan(WALK) { pace.min(QUICK_PACE) * WALK_LENGTH } else { length };
         let at = Nanos::from_millis(draws.within(Span::new(Nanos::ZERO, Nanos(latest.0 / 8 * 7))).0 / 1_000_000);
-        let change = json!({ "members": { "at": at, "target": sets[draws.below(sets.len() as u64) as usize] } });
-        faults.get_or_insert(json!([])).as_array_mut()?.push(change);
+        let is_late = !self.has_plan(WALK) && draws.below(2) == 0;
+        let at = if is_late { Nanos(length.0.saturating_sub(1)) } else { at };
+        let last = sets[draws.below(sets.len() as u64) as usize].clone();
+        faults.get_or_insert(json!([])).as_array_mut()?.push(json!({ "members": { "at": at, "target": last } }));
+
+        // After the faults, nothing else can push the change along.
+        if is_late && scenario["run"]["after_faults"].is_null() {
+            scenario["run"]["after_faults"] = json!(pace * CHANGE_LENGTH);
+        }
+        if draws.below(2) == 0 {
+            let members = last.as_array()?;
+            self.move_away(&members[draws.below(members.len() as u64) as usize..], pace, scenario)?;
+        }
         Some(())
+    }
+
+    /// Gives these nodes the longest latency of any variant. With equal links, each node is sometimes the first to
+    /// answer, which hides a rule that waits for that.
+    fn move_away(&self, nodes: &[Value], pace: Nanos, scenario: &mut Value) -> Option<()> {
+        let is_chosen = self
+            .scenario
+            .overrides
+            .iter()
+            .any(|change| full_path(change.split('=').next().unwrap_or(change)).starts_with("network"));
+        if is_chosen || !self.choices.any_network || self.has_plan(WALK) {
+            return None;
+        }
+        let latency = part(pace.min(QUICK_PACE), 8);
+        nodes.iter().try_for_each(|node| {
+            let links = json!({ "between": [node, "all"], "network": { "latency": latency } });
+            apply_override(scenario, &format!("network.overrides+={links}")).ok()
+        })
     }
 
     /// Gives half of the variants with a dead node a load that never pauses. A node that returns must catch up under

@@ -5,7 +5,8 @@ use crate::replicated_log::oracle::LogOracle;
 use crate::replicated_log::{Configuration, NodeSet};
 use serde::Deserialize;
 use serde_json::Value;
-use splitbrain_core::node::{NodeId, Stream};
+use splitbrain_core::node::{Digest, Nanos, NodeId, Span, Stream};
+use splitbrain_core::spec::oracle::OpenChange;
 
 /// All sets of voters that the administrator has wanted or may want, with the first one. A leader may already be on its
 /// way to one of them, although no disk shows that yet.
@@ -15,12 +16,18 @@ pub(super) struct Wishes {
     sets: Vec<NodeSet>,
     /// Whether the voters change one at a time.
     are_single: bool,
+    /// The set that it wants for good.
+    last: Option<NodeSet>,
+    /// Its longest pause, and that of a spare node.
+    pause: Nanos,
 }
 
 impl Wishes {
     pub fn of(config: &Value) -> Option<Wishes> {
         let membership = config.get("membership").filter(|membership| !membership.is_null())?;
-        let mut wishes = Wishes { sets: Vec::new(), are_single: membership["single"] == true };
+        let longest = |span: &Value| Span::deserialize(span).map_or(Nanos::ZERO, |span| span.max);
+        let pause = longest(&membership["every"]) + longest(&config["election_timeout"]);
+        let mut wishes = Wishes { sets: Vec::new(), are_single: membership["single"] == true, last: None, pause };
         wishes.add(config);
 
         // Without `voters`, all nodes are the first ones, and every rule asks for a majority of those.
@@ -32,6 +39,11 @@ impl Wishes {
     /// Adds the sets in a configuration, or in a change of one.
     pub fn add(&mut self, config: &Value) {
         let sets = Vec::<Vec<NodeId>>::deserialize(&config["membership"]["sets"]).unwrap_or_default();
+        match &sets[..] {
+            [] => {}
+            [only] => self.last = Some(only.iter().copied().collect()),
+            [..] => self.last = None,
+        }
         for set in sets.into_iter().map(NodeSet::from_iter) {
             self.sets.extend((!self.sets.contains(&set)).then_some(set));
         }
@@ -62,6 +74,26 @@ impl LogOracle {
         let open = all.flat_map(|node| self.logs.configurations(node));
         let open = open.filter(|(at, _)| *at > self.committed.last()).map(|(_, configuration)| *configuration);
         self.applied.configuration().into_iter().chain(open).collect()
+    }
+
+    pub(super) fn change_of_members(&self, works: &[bool]) -> Option<OpenChange> {
+        let wishes = self.wishes.as_ref()?;
+        let (wanted, present) = (Configuration::of(wishes.last?), self.applied.configuration()?);
+        if wanted == present || !wanted.voters.nodes().all(|node| works[node.index()]) || !self.suffice(works) {
+            return None;
+        }
+
+        let open = self.configurations(works);
+        let members = wanted.voters.nodes().filter(|node| open.iter().any(|open| open.members().has(*node)));
+        let committed = self.committed.last().0;
+        let end = present.members().nodes().map(|node| self.logs.last(node).0).fold(committed, u64::max);
+        Some(OpenChange {
+            what: format!("the administrator wanted the members {wanted}, but they stayed {present}"),
+            step: Digest::fingerprint(&(wanted, present)),
+            pause: wishes.pause,
+            committed,
+            lag: members.map(|node| end.saturating_sub(self.committed.reached(node).0.0)).max().unwrap_or(0),
+        })
     }
 
     pub(in crate::replicated_log) fn is_voter(&self, node: NodeId) -> bool {
