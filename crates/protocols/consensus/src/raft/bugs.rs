@@ -286,4 +286,15 @@ planted_bugs! {
         caught_by: "linearizable",
         source: "etcd's `initial-cluster-state`; splitbrain's own Raft up to 9de6826a",
     }
+    LatestCommitAwaited = "latest-commit-awaited" {
+        about: "a change waits until the new voters have every committed entry, which a learner or a distant voter \
+            never has while clients write",
+        caught_by: "in-due-time",
+        source: "Ongaro's thesis 2014, section 4.2.1; splitbrain's own Raft up to 9de6826a",
+    }
+    LearnerStays = "learner-stays" {
+        about: "a learner that is no longer wanted stays for ever",
+        caught_by: "in-due-time",
+        source: "splitbrain's own Raft up to 9de6826a",
+    }
 }

@@ -13,16 +13,13 @@
 //! **The administrator.** From time to time, the leader picks one of the sets that the configuration lists and moves
 //! the cluster towards it. Each step waits until the previous one is committed.
 
-use crate::raft::state::LatestConfiguration;
+use crate::raft::state::{CatchUpRound, LatestConfiguration};
 use crate::raft::{Message, Raft, Role, Timer};
 use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Configuration, Index, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
 use splitbrain_parts::quorum::{Tally, majority, reached_by_majority};
-
-/// A learner has caught up if it lacks at most so many committed entries.
-const LEARNER_LAG: u64 = 64;
 
 impl Raft {
     /// Whether the counted nodes are a quorum: a majority of all nodes, or of each set of voters in the configuration.
@@ -149,7 +146,14 @@ impl Raft {
         }
 
         let Role::Leader { progress, extras, .. } = &self.role else { unreachable!("only a leader changes members") };
-        let wanted = extras.wanted.filter(|wanted| *wanted != members.voters)?;
+        let wanted = extras.wanted?;
+        if wanted == members.voters {
+            // The administrator has changed its mind about the learners.
+            let has_learners = !members.learners.is_empty();
+            planted!(cx, Bug::LearnerStays if has_learners => return None);
+            formerly!(cx, Revision::Sixth => return None);
+            return has_learners.then(|| Configuration::of(wanted));
+        }
         if cx.config().membership.as_ref().is_some_and(|membership| membership.single) {
             return one_step(members.voters, wanted).map(Configuration::of);
         }
@@ -160,19 +164,38 @@ impl Raft {
             return Some(Configuration { learners: newcomers, ..members });
         }
 
-        // A joint configuration needs a majority of the new voters to end, so that many must be up to date. A learner
-        // gets only committed entries, so while clients write, it never has all of them.
-        let configured = self.configuration.map_or(Index(0), |latest| latest.index);
-        let of_learners = configured.max(Index(self.commit_index.0.saturating_sub(LEARNER_LAG)));
-        formerly!(cx, Revision::Sixth => let of_learners = self.commit_index);
-        let needed = |node: NodeId| if newcomers.has(node) { of_learners } else { self.commit_index };
-        let keeps_up = |node: NodeId| progress[node.index()].matched >= needed(node);
+        // A joint configuration needs a majority of the new voters to end, so that many must keep up. While clients
+        // write, a learner or a distant voter never has all committed entries, so the measure is time.
+        let CatchUpRound { target, answered, .. } = extras.round;
+        let target = target.max(self.configuration.map_or(Index(0), |latest| latest.index));
+        planted!(cx, Bug::LatestCommitAwaited => let target = self.commit_index);
+        formerly!(cx, Revision::Sixth => let target = self.commit_index);
+        formerly!(cx, Revision::Sixth => let answered = wanted);
+        let is_alive = |node: NodeId| node == cx.id() || answered.has(node);
+        let keeps_up = |node: NodeId| is_alive(node) && progress[node.index()].matched >= target;
         let is_ready = newcomers.nodes().all(keeps_up) && Configuration::of(wanted).is_quorum(keeps_up);
         planted!(cx, Bug::NewcomersNotAwaited => let is_ready = true);
 
         let joint = Configuration { joining: wanted, learners: NodeSet::default(), ..members };
         planted!(cx, Bug::DirectSwitch if is_ready => return Some(Configuration::of(wanted)));
         is_ready.then_some(joint)
+    }
+
+    /// Counts a heartbeat, and begins a new round after each election timeout.
+    pub(super) fn age_catch_up_round(&mut self, cx: &Context<Self>) {
+        let (Some(_), Role::Leader { extras, .. }) = (&self.configuration, &mut self.role) else { return };
+        extras.round.age = extras.round.age + cx.config().heartbeat;
+        if extras.round.age >= cx.config().election_timeout.max {
+            extras.round = CatchUpRound { target: self.commit_index, ..CatchUpRound::default() };
+        }
+    }
+
+    /// Notes that a node has accepted entries or a heartbeat in this round. Returns whether that is news.
+    pub(super) fn join_catch_up_round(&mut self, node: NodeId) -> bool {
+        let (Some(_), Role::Leader { extras, .. }) = (&self.configuration, &mut self.role) else { return false };
+        let is_news = !extras.round.answered.has(node);
+        extras.round.answered = extras.round.answered.union(NodeSet::from_iter([node]));
+        is_news
     }
 
     /// A leader "that is not part of C_new … steps down (returns to follower state) once it has committed the C_new log

@@ -51,6 +51,7 @@ impl Raft {
         if let Role::Leader { progress, .. } = &mut self.role {
             progress.iter_mut().for_each(|follower| follower.inflight = 0);
         }
+        self.age_catch_up_round(cx);
         self.replicate_to_all(cx);
 
         // A follower must hear from its leader even if its pipeline is stuck.
@@ -269,12 +270,17 @@ impl Raft {
 
         // Answers can be repeated or overtaken, so matchIndex only grows.
         if index <= follower.matched {
+            formerly!(cx, Revision::Sixth => return);
+            if self.join_catch_up_round(from) {
+                self.advance_membership(cx);
+            }
             return;
         }
         let passes_commit = follower.matched <= commit_index && index > commit_index;
         follower.matched = index;
         follower.next = follower.next.max(index.next());
         let lags = follower.next <= last_index;
+        self.join_catch_up_round(from);
 
         self.missing_acks.0 = self.missing_acks.0.saturating_sub(passes_commit.into());
         if self.missing_acks.0 == 0 {

@@ -3,7 +3,7 @@
 use crate::raft::Disk;
 use serde::Serialize;
 use splitbrain_core::compact::Cached;
-use splitbrain_core::node::{NodeId, RequestId, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedSet};
 use splitbrain_families::replicated_log::{Configuration, Index, NodeSet, Term};
 use splitbrain_families::store::{Element, Key};
 use splitbrain_parts::machine::Machine;
@@ -68,10 +68,23 @@ pub struct Extras {
     pub readings: PendingReads,
     /// The set of voters that the administrator wants.
     pub wanted: Option<NodeSet>,
+    /// The evidence of which nodes keep up, if the members can change.
+    pub round: CatchUpRound,
     /// The node that will take over the leadership.
     pub successor: Option<NodeId>,
     /// Whether the successor has been sent a `TimeoutNow`.
     pub is_successor_told: bool,
+}
+
+/// A node keeps up if it gets what was committed at the start of a round within an election timeout (thesis, 4.2.1).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct CatchUpRound {
+    /// The commit index at the start.
+    pub target: Index,
+    /// The nodes that have answered since. In an idle cluster, a dead node has all entries too.
+    pub answered: NodeSet,
+    /// The time since the start, in whole heartbeats.
+    pub age: Nanos,
 }
 
 /// What a leader knows about the log of a node.
