@@ -83,4 +83,9 @@ planted_bugs! {
         caught_by: "stalls",
         source: "splitbrain's own Multi-Paxos up to 9de6826a",
     }
+    HeartbeatUnanswered = "heartbeat-unanswered" {
+        about: "followers answer no empty heartbeat, so an idle leader never learns that the new members are alive",
+        caught_by: "in-due-time",
+        source: "splitbrain's own Multi-Paxos up to 9de6826a",
+    }
 }

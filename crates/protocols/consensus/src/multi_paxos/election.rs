@@ -1,5 +1,6 @@
 //! Phase 1: a candidate collects promises and learns what may have been chosen (PMMC, section 2.2, scouts).
 
+use crate::multi_paxos::reconfiguration::Heard;
 use crate::multi_paxos::{Change, Message, MultiPaxos, Phase1, Role, Timer};
 use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId, SortedMap, SortedSet};
@@ -165,7 +166,7 @@ impl MultiPaxos {
 
         let begins = phase1.reported.keys().next_back().copied().unwrap_or(self.commit_index);
         let (votes, asked, readings) = (SortedMap::new(), SortedSet::new(), PendingReads::default());
-        let (waiting, heard) = (VecDeque::new(), phase1.promises.clone());
+        let (waiting, heard) = (VecDeque::new(), Heard::of(phase1.promises.clone()));
         self.role = Role::Leader { next: first, votes, asked, begins, readings, phase1, waiting, heard };
         if let Some(membership) = &cx.config().membership {
             cx.set_timer(Timer::Administrator, membership.every);

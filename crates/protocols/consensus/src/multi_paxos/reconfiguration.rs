@@ -21,10 +21,29 @@
 
 use crate::multi_paxos::{Message, MultiPaxos, Role, Timer};
 use splitbrain_core::marks::{formerly, planted};
-use splitbrain_core::node::{Context, NodeId};
+use splitbrain_core::node::{Context, Nanos, NodeId};
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
 use splitbrain_parts::quorum::Tally;
+
+/// The nodes that a leader has heard from in the current election timeout, and in the one before.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Heard {
+    lately: Tally,
+    before: Tally,
+    /// The part of the current timeout that has passed, in whole heartbeats.
+    age: Nanos,
+}
+
+impl Heard {
+    pub(super) fn of(lately: Tally) -> Heard {
+        Heard { lately, ..Heard::default() }
+    }
+
+    fn has(&self, node: NodeId) -> bool {
+        self.lately.has(node) || self.before.has(node)
+    }
+}
 
 impl MultiPaxos {
     /// Whether the counted nodes are a quorum in a slot.
@@ -127,11 +146,12 @@ impl MultiPaxos {
         let Some(next) = (if membership.single { step } else { step.map(|_| wanted) }) else { return };
         let (next, me) = (Configuration::of(next), cx.id());
         let Role::Leader { heard, waiting, .. } = &mut self.role else { return };
-        let heard = std::mem::take(heard);
+        let recent = heard.clone();
+        formerly!(cx, Revision::Sixth => *heard = Heard::default());
 
         // Only one change waits for a slot at a time. Otherwise they could pile up without end.
         let waits = waiting.iter().any(|command| matches!(command, Command::Reconfigure(..)));
-        if !waits && next.is_quorum(|node| node == me || heard.has(node)) {
+        if !waits && next.is_quorum(|node| node == me || recent.has(node)) {
             waiting.push_back(Command::Reconfigure(next, cx.config().change_after()));
             self.fill(cx);
         }
@@ -140,7 +160,18 @@ impl MultiPaxos {
     /// Records that this node has heard from another one, for the next membership change.
     pub(super) fn mark_active(&mut self, from: NodeId) {
         if let (Some(_), Role::Leader { heard, .. }) = (&self.members, &mut self.role) {
-            heard.add(from);
+            heard.lately.add(from);
+        }
+    }
+
+    /// Counts a heartbeat, and forgets the nodes that have been silent for a whole election timeout. Spare nodes speak
+    /// only that often.
+    pub(super) fn forget_silent_nodes(&mut self, cx: &Context<Self>) {
+        formerly!(cx, Revision::Sixth => return);
+        let (Some(_), Role::Leader { heard, .. }) = (&self.members, &mut self.role) else { return };
+        heard.age = heard.age + cx.config().heartbeat;
+        if heard.age >= cx.config().election_timeout.max {
+            *heard = Heard { before: std::mem::take(&mut heard.lately), ..Heard::default() };
         }
     }
 

@@ -1,6 +1,7 @@
 //! The durable and the volatile state, and the view of a node.
 
 use crate::multi_paxos::Configurations;
+use crate::multi_paxos::reconfiguration::Heard;
 use serde::Serialize;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet, Stable};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
@@ -181,8 +182,8 @@ pub enum Role {
         phase1: Phase1,
         /// The commands that wait for a slot.
         waiting: VecDeque<Command>,
-        /// The nodes heard from since the last membership change, if the members can change.
-        heard: Tally,
+        /// The nodes that are alive, if the members can change.
+        heard: Heard,
     },
 }
 
