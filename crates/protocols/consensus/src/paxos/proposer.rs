@@ -1,13 +1,21 @@
 //! The proposer (section 2.2, phases 1 and 2; section 2.4 on progress).
 
 use crate::paxos::{Change, Message, Paxos, Phase, Proposal, Timer};
-use splitbrain_core::marks::planted;
+use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, Nanos, NodeId, Span};
 use splitbrain_families::consensus::{Ballot, ConsensusFact, Decree, Value, Vote};
 use splitbrain_parts::quorum::Tally;
 
 /// How many times the interval of the back-off can double.
 const DOUBLINGS: u32 = 6;
+
+impl Proposal {
+    /// Returns the longest wait of this back-off, which is twice that of the previous one.
+    fn next_backoff(&mut self, first: Nanos) -> Nanos {
+        self.preempted += 1;
+        first * (1 << (self.preempted - 1).min(DOUBLINGS))
+    }
+}
 
 impl Paxos {
     /// Starts a ballot for a client that wants to propose a value or to learn the chosen one. Learning may need a
@@ -106,6 +114,13 @@ impl Paxos {
         let Some(value) = value else {
             // No value was chosen in a lower ballot, and no client has proposed one. The proposer tries again later.
             proposal.phase = Phase::Idle;
+            formerly!(cx, Revision::Sixth => return);
+
+            // Each of its ballots preempts a proposer that has a value, so it backs off as after a rejection.
+            if let Some(first) = cx.config().backoff {
+                let (patience, longest) = (cx.config().patience, proposal.next_backoff(first));
+                cx.set_timer(Timer::Retry(decree), Span::new(patience, patience + longest));
+            }
             return;
         };
 
@@ -128,8 +143,7 @@ impl Paxos {
 
         // As the random waits grow, one proposer soon has enough time alone for both phases.
         let Some(first) = cx.config().backoff else { return self.begin_ballot(decree, cx) };
-        let longest = first * (1 << proposal.preempted.min(DOUBLINGS));
-        proposal.preempted += 1;
+        let longest = proposal.next_backoff(first);
         proposal.phase = Phase::BackingOff;
         cx.set_timer(Timer::Retry(decree), Span::new(Nanos::ZERO, longest));
     }
