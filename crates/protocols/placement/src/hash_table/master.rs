@@ -10,6 +10,7 @@
 
 use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact, Table};
 use crate::hash_table::{Change, Config, HashTable, RingView, Timer};
+use splitbrain_core::marks::formerly;
 use splitbrain_core::node::{Context, NodeId, SortedSet};
 use splitbrain_parts::quorum::Tally;
 use std::sync::Arc;
@@ -76,6 +77,7 @@ impl HashTable {
         let target = self.target(cx);
         let view = self.view.clone();
         match &view.joining {
+            None if self.may_not_know(&target, cx) => {}
             None if target != view.members => self.decide(view.towards(target, cx.config(), cx.salt()), cx),
             None => {}
             Some(joining) if view.all_gained(&self.complete) => self.decide(view.completed(joining.clone()), cx),
@@ -85,6 +87,15 @@ impl HashTable {
             }
             Some(_) => {}
         }
+    }
+
+    /// Returns whether the target has a new node that may be long dead. After a restart, the master takes the last
+    /// heartbeat of such a node for news, and suspects it only later.
+    fn may_not_know(&self, target: &SortedSet<NodeId>, cx: &Context<Self>) -> bool {
+        formerly!(cx, Revision::Sixth => return false);
+        let rounds = self.heard[cx.id().index()].beat as u32;
+        let has_restarted = cx.stable().generation > 1 && rounds <= cx.config().suspect_after.saturating_mul(2);
+        has_restarted && target.iter().any(|node| !self.view.members.contains(node))
     }
 
     fn review_dead(&mut self, cx: &mut Context<Self>) {

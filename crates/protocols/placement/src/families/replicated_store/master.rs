@@ -47,6 +47,8 @@ pub(super) struct Master {
     moves: bool,
     /// Whether the last round had to begin a change, and has not yet.
     owes_change: bool,
+    /// The rounds in which a restarted master may still wait to learn who is dead.
+    learning: u32,
 }
 
 impl Settings {
@@ -79,6 +81,7 @@ impl Master {
             aim: SortedSet::new(),
             moves: false,
             owes_change: false,
+            learning: 0,
             settings,
         }
     }
@@ -94,6 +97,7 @@ impl Master {
         self.dead.clear();
         self.suspected.clear();
         self.owes_change = false;
+        self.learning = self.settings.suspect_after.saturating_mul(2);
     }
 
     pub fn heard(&mut self, node: NodeId) {
@@ -135,7 +139,8 @@ impl Master {
                 self.dead.insert(node);
             }
         }
-        self.owes_change = !self.moves && !self.is_right(&self.aim);
+        self.owes_change = !self.moves && self.learning == 0 && !self.is_right(&self.aim);
+        self.learning = self.learning.saturating_sub(1);
     }
 
     /// Returns whether these are the wanted nodes that are alive. If those are too few for all copies, other nodes fill
