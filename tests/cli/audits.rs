@@ -24,6 +24,9 @@ fn corrected_protocols_pass() {
         ("raft-learner-deadlock.yaml", "--seed 66"),
         ("raft-learner-deadlock.yaml", "--seed 296"),
         ("three-phase-one-lost-message.yaml", ""),
+        ("paxos-learners-starve.yaml", ""),
+        ("paxos-stale-heard.yaml", ""),
+        ("raft-far-harm.yaml", ""),
     ] {
         expect(0, "run", case, options);
     }
@@ -37,6 +40,25 @@ fn corrected_protocols_pass() {
     ] {
         expect(0, "sweep", case, &format!("--seeds 0..{seeds} -j1"));
     }
+}
+
+#[test]
+fn a_change_of_members_waits_for_no_pause_and_no_write() {
+    for (case, members) in [
+        ("raft-far-voter.yaml", "{n1,n3}"),
+        ("raft-far-learner.yaml", "{n1,n2,n3,n4}"),
+        ("raft-learner-stays.yaml", "{n1,n2,n3}"),
+        ("paxos-idle.yaml", "{n1,n3}"),
+    ] {
+        let story = expect(0, "run", case, "").out;
+        assert!(story.contains(&format!("the log proposes the members {members} at")), "{story}");
+    }
+}
+
+#[test]
+fn a_restarted_master_moves_nothing_to_dead_nodes() {
+    let story = expect(0, "run", "table-master-restart.yaml", "").out;
+    assert!(story.contains("ring v4 moves") && !story.contains("ring v6"), "{story}");
 }
 
 #[test]
@@ -62,6 +84,8 @@ fn an_old_rejection_does_not_restart_the_log() {
 #[test]
 fn what_the_assumptions_rule_out_fails() {
     expect(1, "run", "hash-table-value-returns.json", "--lenient");
+    expect(3, "run", "table-dead-link-only.yaml", "");
+    expect(3, "run", "table-w3.yaml", "");
     expect(3, "sweep", "single-removes-live-voter.yaml", "--seeds 0..5 -j1");
 }
 
