@@ -93,7 +93,7 @@ pub(crate) const ONLY_IF_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
 
 /// The checks of families that demand more than clients can see. They too count only if a scenario names them.
 #[doc(hidden)]
-pub const STRICTER: [&str; 2] = ["no-deposed-reads", "no-deposed-proposals"];
+pub const STRICTER: [&str; 3] = ["no-deposed-reads", "no-deposed-proposals", "some-node-electable"];
 
 impl Expect {
     /// The names of the expectations that a run can fail without violating an invariant.

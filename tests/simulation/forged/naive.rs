@@ -374,6 +374,7 @@ fn the_ledger_judges_as_the_plainest_judge_does() {
         "newcomers-caught-up",
         "no-deposed-reads",
         "no-deposed-proposals",
+        "some-node-electable",
         "linearizable",
     ];
     for invariant in ReplicatedLog::INVARIANTS.iter().filter(|invariant| !untold.contains(&invariant.name)) {

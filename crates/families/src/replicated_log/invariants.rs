@@ -25,6 +25,7 @@ pub(super) mod place {
     pub const NEWCOMERS_CAUGHT_UP: usize = 18;
     pub const NO_DEPOSED_READS: usize = 19;
     pub const NO_DEPOSED_PROPOSALS: usize = 20;
+    pub const SOME_NODE_ELECTABLE: usize = 21;
 }
 
 /// The invariants, in the order of their indexes.
@@ -143,5 +144,11 @@ pub(super) const INVARIANTS: &[Invariant] = &[
         "with independent slots, a leader proposes nothing more once it has learned of a slot that a later term has \
          filled; clients need not notice, so it counts only in a swarm, or if a scenario names it",
         "van Renesse & Altınbüken 2015, section 2.4 (preemption)",
+    ),
+    invariant(
+        "some-node-electable",
+        "while a change of members is open, some node could win an election after the death of any one that no \
+         majority needs; none need die, so it counts only in a swarm, or if a scenario names it",
+        "Ongaro's thesis 2014, sections 3.6.1 and 4.2 (availability during changes)",
     ),
 ];

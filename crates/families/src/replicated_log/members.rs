@@ -46,3 +46,26 @@ pub(super) fn held_by_candidates(claim: Claim, nodes: u32, logs: &Logs) -> Resul
     }
     Ok(())
 }
+
+/// Checks that some node could be elected if any one died, unless a configuration then lacks a majority. A node that
+/// cannot campaign must not have so recent a log that it refuses all those that can.
+pub(super) fn electable(nodes: u32, logs: &Logs) -> Result<(), String> {
+    let recency = |node: NodeId| (logs.term_at(node, logs.last(node)), logs.last(node));
+    let latest = |node: NodeId| logs.configurations(node).last().map(|(_, members)| members);
+
+    for dead in NodeId::all(nodes) {
+        let others = || NodeId::all(nodes).filter(|node| *node != dead);
+        let candidates = || others().filter_map(|node| Some((node, latest(node).filter(|it| !it.learners.has(node))?)));
+        let wins = |(candidate, members): (NodeId, &Configuration)| {
+            members.is_quorum(|voter| voter != dead && recency(voter) <= recency(candidate))
+        };
+        let is_needed = others().filter_map(latest).any(|members| !members.is_quorum(|voter| voter != dead));
+        if !is_needed && candidates().next().is_some() && !candidates().any(wins) {
+            let best = others().max_by_key(|node| recency(*node)).expect("there is a candidate");
+            return Err(format!(
+                "without {dead}, no node could be elected: {best} has the most recent log, but cannot campaign"
+            ));
+        }
+    }
+    Ok(())
+}

@@ -205,7 +205,12 @@ impl LogOracle {
             LogFact::Voted { term, candidate } => {
                 results.check(place::ONE_VOTE_PER_TERM, self.elections.voted(node, term, candidate));
             }
-            LogFact::Appended { index, entry } => self.appended(node, index, entry, results),
+            LogFact::Appended { index, entry } => {
+                self.appended(node, index, entry, results);
+                if self.wishes.is_some() {
+                    self.electable(results);
+                }
+            }
             LogFact::Truncated { last } => {
                 self.kept(node, last, results);
                 self.logs.truncate(node, last);
@@ -332,6 +337,17 @@ impl LogOracle {
         // If a service outside of the log decides on the members, it also puts their changes in order.
         if let (Command::Configure(_), false) = (entry.command, self.committed.needs_all()) {
             results.check(place::ONE_CHANGE_AT_A_TIME, self.committed.one_change(node, &self.logs));
+        }
+    }
+
+    /// Checks that an open change of members blocks no election.
+    #[inline(never)]
+    fn electable(&self, results: &mut CheckResults) {
+        let (nodes, committed) = (self.committed.nodes(), self.committed.last());
+        let is_open = |node: NodeId| self.logs.configurations(node).last().is_some_and(|(at, _)| *at > committed);
+        let applies = results.is_on(place::SOME_NODE_ELECTABLE) && self.committed.reconfigures_at_append;
+        if applies && self.lost.is_empty() && NodeId::all(nodes).any(is_open) {
+            results.check(place::SOME_NODE_ELECTABLE, members::electable(nodes, &self.logs));
         }
     }
 

@@ -100,7 +100,7 @@ impl Protocol for Raft {
         harness.administrator = config.membership.is_some().then_some("membership");
         harness.ignores_deposed_leaders = true;
         harness.on_new_disk = config.first_members(nodes).map(|_| r#"{"bootstrap":false}"#);
-        harness.stricter_checks = &["no-deposed-reads"];
+        harness.stricter_checks = &["no-deposed-reads", "some-node-electable"];
         // The successor has one timeout to catch up, and one for its election.
         harness.transfer_timeout = Some(config.election_timeout.min * 2);
         harness
