@@ -145,7 +145,9 @@ impl Raft {
             return Some(Configuration::of(members.joining));
         }
 
-        let Role::Leader { progress, extras, .. } = &self.role else { unreachable!("only a leader changes members") };
+        let Role::Leader { progress, extras, begins, .. } = &self.role else {
+            unreachable!("only a leader changes members")
+        };
         let wanted = extras.wanted?;
         if wanted == members.voters {
             // The administrator has changed its mind about the learners.
@@ -167,7 +169,8 @@ impl Raft {
         // A joint configuration needs a majority of the new voters to end, so that many must keep up. While clients
         // write, a learner or a distant voter never has all committed entries, so the measure is time.
         let CatchUpRound { target, answered, .. } = extras.round;
-        let target = target.max(self.configuration.map_or(Index(0), |latest| latest.index));
+        // The first round of a term begins before the leader knows what is committed.
+        let target = target.max(*begins).max(self.configuration.map_or(Index(0), |latest| latest.index));
         planted!(cx, Bug::LatestCommitAwaited => let target = self.commit_index);
         formerly!(cx, Revision::Sixth => let target = self.commit_index);
         formerly!(cx, Revision::Sixth => let answered = wanted);
