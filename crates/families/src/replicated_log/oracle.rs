@@ -114,7 +114,11 @@ impl Oracle<ReplicatedLog> for LogOracle {
 
     fn known(&self, survivors: &[bool]) -> u64 {
         let nodes = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
-        nodes.map(|node| self.committed.reached(node).0.min(self.end.unwrap_or_default()).0).sum()
+        let end = self.end.unwrap_or_default().0;
+
+        // A leader that has restarted announces no commits until a majority has caught up.
+        let stored = |node: NodeId| self.logs.last(node).0 - self.committed.departs(node, &self.logs);
+        nodes.map(|node| self.committed.reached(node).0.0.min(end) + stored(node).min(end)).sum()
     }
 
     fn keeps_up(&self, survivors: &[bool]) -> bool {
