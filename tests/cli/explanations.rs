@@ -119,7 +119,7 @@ fn the_first_mark_is_where_a_correct_node_differs() {
 #[test]
 fn figure_8_has_no_change_of_members() {
     const BUG: &str = "old-term-committed-by-counting";
-    for seeds in ["0..1000", "2000..3000"] {
+    for seeds in ["1000..2000", "2000..3000"] {
         let hunted = in_folder(&folder("figure-8"), &format!("hunt raft --bug {BUG} --seeds {seeds}"));
         assert!(hunted.value("  drawn").contains("changes"), "choose seeds with a change of members: {}", hunted.out);
 

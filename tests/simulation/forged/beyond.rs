@@ -121,21 +121,21 @@ pub fn cases() -> Vec<Case<ReplicatedLog>> {
     .collect()
 }
 
-fn about_leaving_and_joining() -> Vec<Case<ReplicatedLog>> {
-    let stale = [step(2, [done(request(2, 1), read(&[]))])];
+/// n1 needs the vote of n2, which takes itself for a learner, and has a more recent log.
+pub fn blocked_election() -> Case<ReplicatedLog> {
     let teaches = Configuration { voters: set(&[1]), joining: set(&[]), learners: set(&[2]) };
     let teaches = || appends(1, Entry { term: Term(1), command: Command::Configure(teaches) });
+    let moves = vec![
+        Move::Configured(serde_json::json!({ "reconfigures_at_append": true, "membership": {} })),
+        step(1, [teaches(), commits(1, 1, 1), appends(2, members(1, &[1], &[1, 2]))]),
+        step(2, [teaches(), appends(2, noop(2))]),
+    ];
+    Case::new("some-node-electable", &["without n3", "n2"], moves)
+}
+
+fn about_leaving_and_joining() -> Vec<Case<ReplicatedLog>> {
+    let stale = [step(2, [done(request(2, 1), read(&[]))])];
     vec![
-        // n1 needs the vote of n2, which takes itself for a learner, and has a more recent log.
-        Case::new(
-            "some-node-electable",
-            &["without n3", "n2"],
-            vec![
-                Move::Configured(serde_json::json!({ "reconfigures_at_append": true, "membership": {} })),
-                step(1, [teaches(), commits(1, 1, 1), appends(2, members(1, &[1], &[1, 2]))]),
-                step(2, [teaches(), appends(2, noop(2))]),
-            ],
-        ),
         // The leader knows that it has been removed, but continues to lead.
         Case::new(
             "removed-leader-resigns",

@@ -43,7 +43,7 @@ mod votes;
 mod words;
 
 use case::{Case, judged, names};
-use forger::{Act, done, line, request, stage, step, violated};
+use forger::{Act, Move, done, line, request, stage, step, violated};
 use splitbrain::engine::observe::checks::GENERIC;
 use splitbrain::node::Outcome;
 use splitbrain::spec::echo::{Echo, EchoFact};
@@ -66,6 +66,7 @@ fn replicated_log() -> BTreeSet<&'static str> {
             beyond::cases(),
             slots::members(),
             deposed(),
+            vec![beyond::blocked_election()],
         ];
         all.into_iter().flatten().collect()
     });
@@ -373,7 +374,8 @@ fn an_index_may_be_anything() {
 /// Tests the stage itself: a correct run with all kinds of facts violates nothing, and every invariant is checked.
 #[test]
 fn an_honest_story_asks_every_invariant() {
-    let mut moves = committed();
+    let mut moves = vec![Move::Configured(serde_json::json!({ "reconfigures_at_append": true, "membership": {} }))];
+    moves.extend(committed());
     moves.extend([
         step(1, [applies(1, 9), done(request(1, 1), Reply::Written), Act::Send(3, None)]),
         step(2, [appends(2, noop(1)), cuts(1), commits(1, 1, 1), applies(1, 9)]),

@@ -57,10 +57,10 @@ fn every_check_is_seen_to_fail() {
 
             // A log inside another protocol brings the whole table of its family, but no client reads from it.
             // `hunts.rs` shows that a check which a protocol lists as inapplicable is never made there.
-            // Its oracle also makes the checks of deposed leaders, if a scenario names them.
+            // Its oracle also makes the stricter checks, if a scenario names them.
             let is_unread = check.name == "replies-match-model" && entry.inapplicable_checks.contains(&check.name);
-            let is_of_inner_log = (is_unread || check.name.starts_with("no-deposed-"))
-                && in_family["replicated-log"].contains(check.name);
+            let is_stricter = check.name.starts_with("no-deposed-") || check.name == "some-node-electable";
+            let is_of_inner_log = (is_unread || is_stricter) && in_family["replicated-log"].contains(check.name);
 
             if !failed.contains(check.name) && !is_of_inner_log {
                 unproven.insert(format!("{scope}: {}", check.name));

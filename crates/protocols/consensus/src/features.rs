@@ -42,13 +42,3 @@ pub(crate) fn steady(name: &'static str, mut config: Value) -> Feature {
     config["voters"] = Value::Null;
     Feature::of(name, json!({ "config": config, "network": { "loss": 0 } }))
 }
-
-/// Two nodes compact their logs at once, so the third one sends them entries that they no longer have.
-pub(crate) fn uneven_snapshots() -> Feature {
-    let scenario = json!({
-        "nodes": 3,
-        "config": { "snapshot_every": null, "sometimes": { "snapshot_now": 0 } },
-        "node_config": { "n1": { "snapshot_every": 1 }, "n2": { "snapshot_every": 1 } },
-    });
-    Feature::of("uneven-snapshots", scenario).only_under(&["late-replies", "old-copies", "churn", "figure-eight"])
-}

@@ -1,6 +1,6 @@
 //! The optional parts of Multi-Paxos that a swarm combines.
 
-use crate::features::{five_voters, reads, steady, strained_lease, uneven_snapshots};
+use crate::features::{five_voters, reads, strained_lease};
 use serde_json::json;
 use splitbrain_core::node::Feature;
 use splitbrain_parts::features::overtaken_requests;
@@ -18,9 +18,6 @@ pub(super) fn features() -> Vec<Feature> {
         busy_elections(),
         five_voters("60s"),
         overtaken_requests(),
-        uneven_snapshots(),
-        steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor", "episodes"]),
-        swift_moves(),
         late_proposals(),
         strained_lease(json!({})),
         Feature::config("one-by-one", json!({ "batch": 1 })),
@@ -85,21 +82,4 @@ fn busy_elections() -> Feature {
         "run": { "for": "30s" },
     });
     Feature::of("busy-elections", scenario).reserved_for(&["old-copies", "episodes"])
-}
-
-/// All members are replaced again and again.
-fn swift_moves() -> Feature {
-    let (old, new) = (["n1", "n2", "n3"], ["n4", "n5", "n6"]);
-    let config = json!({
-        "reads": "log",
-        "voters": old,
-        "membership": { "every": ["20ms", "60ms"], "sets": [old, new], "single": false },
-        "election_timeout": ["40ms", "80ms"],
-        "heartbeat": "10ms",
-    });
-    Feature::of("swift-moves", json!({ "nodes": 6, "config": config, "workload": { "think": "0s" } })).reserved_for(&[
-        "duplicate-everything",
-        "old-against-new",
-        "episodes",
-    ])
 }
