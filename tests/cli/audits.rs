@@ -32,6 +32,7 @@ fn corrected_protocols_pass() {
     }
     for (case, seeds) in [
         ("raft-reads-hang.yaml", 100),
+        ("raft-candidates-in-lockstep.yaml", 50),
         ("raft-empty-disk-founds-cluster.yaml", 10),
         ("primary-backup-never-rejoins.yaml", 5),
         ("chain-replication-never-rejoins.yaml", 5),

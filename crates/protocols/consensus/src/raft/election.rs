@@ -76,8 +76,7 @@ impl Raft {
         // Only a granted vote resets the timer. Otherwise a hopeless candidate could keep all others from campaigning.
         if granted {
             self.reset_election_timer(cx);
-        }
-        if term < current_term {
+        } else {
             self.give_way_to(log, cx);
         }
         planted!(cx, Bug::TimerResetOnDeniedVote if !granted && !self.leads() => self.reset_election_timer(cx));
@@ -86,7 +85,7 @@ impl Raft {
     }
 
     /// Lets a candidate with a better log go first. While the members change, it may not be among this node's voters.
-    /// It then never hears of this node's elections, and its term is always too low.
+    /// It then never hears of this node's elections, and its term is never the higher one.
     fn give_way_to(&mut self, candidate_log: LogPosition, cx: &mut Context<Self>) {
         formerly!(cx, Revision::Sixth => return);
         let is_candidate = matches!(self.role, Role::Candidate { .. });
