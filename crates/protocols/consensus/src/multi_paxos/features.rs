@@ -18,6 +18,7 @@ pub(super) fn features() -> Vec<Feature> {
         busy_elections(),
         five_voters("60s"),
         overtaken_requests(),
+        swift_moves(),
         late_proposals(),
         strained_lease(json!({})),
         Feature::config("one-by-one", json!({ "batch": 1 })),
@@ -82,4 +83,21 @@ fn busy_elections() -> Feature {
         "run": { "for": "30s" },
     });
     Feature::of("busy-elections", scenario).reserved_for(&["old-copies", "episodes"])
+}
+
+/// All members are replaced again and again.
+fn swift_moves() -> Feature {
+    let (old, new) = (["n1", "n2", "n3"], ["n4", "n5", "n6"]);
+    let config = json!({
+        "reads": "log",
+        "voters": old,
+        "membership": { "every": ["20ms", "60ms"], "sets": [old, new], "single": false },
+        "election_timeout": ["40ms", "80ms"],
+        "heartbeat": "10ms",
+    });
+    Feature::of("swift-moves", json!({ "nodes": 6, "config": config, "workload": { "think": "0s" } })).reserved_for(&[
+        "duplicate-everything",
+        "old-against-new",
+        "episodes",
+    ])
 }

@@ -13,6 +13,7 @@ pub(super) fn features() -> Vec<Feature> {
     vec![
         lease_and_transfer(),
         pre_vote_of_three(),
+        even_changes(),
         smallest_groups(),
         five_voters("15s"),
         overtaken_requests(),
@@ -96,6 +97,19 @@ fn changes(name: &'static str, voters: &[&str], every: Value, sets: Value, singl
         "election_timeout": ["150ms", "300ms"],
     });
     Feature::of(name, json!({ "nodes": 5, "config": config })).one_of("members")
+}
+
+/// One of four voters leaves and returns, and then another. Two such removals leave majorities that do not overlap.
+fn even_changes() -> Feature {
+    let all = ["n1", "n2", "n3", "n4"];
+    let sets = json!([all, all[..3], all, all[1..]]);
+    let mut scenario = changes("even-changes", &all, json!(["30ms", "60ms"]), sets, true).scenario;
+
+    scenario["config"]["transfer"] = Value::Null;
+    scenario["network"] = json!({ "latency": { "uniform": ["10ms", "30ms"] } });
+    scenario["workload"] = json!({ "clients": 2, "think": "200ms" });
+    scenario["run"] = json!({ "for": "60s" });
+    Feature::of("even-changes", scenario).reserved_for(&["cut-off-leaders", "episodes"])
 }
 
 /// The cluster moves to another data centre and back. With frequent transfers and small batches, each leader would add

@@ -20,6 +20,7 @@ pub(super) fn features() -> Vec<Feature> {
     let (first, last) = (json!(["n1", "n2", "n3", "n4"]), json!(["n4", "n5", "n6", "n7"]));
     vec![
         back_and_forth(),
+        roaming_readers(),
         patient_writers(),
         Feature::config("write-back", json!({ "write_back": true })),
         Feature::config("no-read-repair", json!({ "read_repair": false })),
@@ -44,6 +45,20 @@ fn back_and_forth() -> Feature {
         json!({ "copies": 1, "reads": 1, "writes": 1, "members": ["n1", "n2"], "administrator": administrator });
     let scenario = json!({ "nodes": 4, "config": config, "workload": { "think": "20ms" }, "run": { "for": "20s" } });
     Feature::of("back-and-forth", scenario).reserved_for(&["duplicate-everything", "episodes"])
+}
+
+/// Clients ask every node while the members change, and a single owner can answer them.
+fn roaming_readers() -> Feature {
+    let members = ["n1", "n2", "n3", "n4"];
+    let sets = [members, ["n4", "n5", "n6", "n7"], ["n2", "n3", "n6", "n7"]];
+    let administrator = json!({ "every": ["500ms", "1s"], "sets": sets });
+    let scenario = json!({
+        "nodes": 7,
+        "config": { "copies": 3, "reads": 1, "writes": 3, "members": members, "administrator": administrator },
+        "workload": { "clients": 10, "operations": 4000, "keys": 6, "think": "50ms", "timeout": "100ms", "roam": 1 },
+        "run": { "for": "40s" },
+    });
+    Feature::of("roaming-readers", scenario).reserved_for(&["outdated-node", "episodes"])
 }
 
 /// Every write arrives once, and its client waits for the answer. With `write_back`, the store is then linearizable.
