@@ -75,7 +75,7 @@ def time_hunt(binary: str, mistake: Path, block: int, seconds: int) -> float:
     used = usage.ru_utime + usage.ru_stime
     if code in FAILURES:
         return used
-    if code == 0 or (code == -signal.SIGKILL and used > 0.9 * seconds):
+    if code == 0 or (code == -signal.SIGKILL and used > 0.75 * seconds):
         return math.inf
     sys.exit(f"a hunt in seeds {seeds} ended with code {code} after {used:.2f} s")
 
