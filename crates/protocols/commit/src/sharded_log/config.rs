@@ -165,7 +165,7 @@ impl Protocol for ShardedLog {
             Feature::config("two-groups", json!({ "groups": 2 })),
             Feature::config("quick-changes", json!({ "random_changes": 40, "change_every": ["20ms", "300ms"] })),
             Feature::of("fixed-shards", fixed_shards).only_under(&["calm"]).tested_by(&["calm"]),
-            Feature::of("late-changes", late_changes).only_under(&["rolling-restart"]),
+            Feature::of("late-changes", late_changes).reserved_for(&["rolling-restart"]),
         ]
     }
 
