@@ -169,7 +169,7 @@ impl MultiPaxos {
     pub(super) fn forget_silent_nodes(&mut self, cx: &Context<Self>) {
         formerly!(cx, Revision::Sixth => return);
         let (Some(_), Role::Leader { heard, .. }) = (&self.members, &mut self.role) else { return };
-        heard.age = heard.age + cx.config().heartbeat;
+        heard.age += cx.config().heartbeat;
         if heard.age >= cx.config().election_timeout.max {
             *heard = Heard { before: std::mem::take(&mut heard.lately), ..Heard::default() };
         }

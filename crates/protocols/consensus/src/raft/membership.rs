@@ -187,7 +187,7 @@ impl Raft {
     /// Counts a heartbeat, and begins a new round after each election timeout.
     pub(super) fn age_catch_up_round(&mut self, cx: &Context<Self>) {
         let (Some(_), Role::Leader { extras, .. }) = (&self.configuration, &mut self.role) else { return };
-        extras.round.age = extras.round.age + cx.config().heartbeat;
+        extras.round.age += cx.config().heartbeat;
         if extras.round.age >= cx.config().election_timeout.max {
             extras.round = CatchUpRound { target: self.commit_index, ..CatchUpRound::default() };
         }
