@@ -269,3 +269,10 @@ fn a_slow_node_also_delays_the_events_of_its_pause() {
     let trace = trace("slow-after-pause", &[]);
     assert!(trace.lines().any(|line| line.starts_with("2.200000000") && line.ends_with("timer fires")), "{trace}");
 }
+
+#[test]
+fn a_lease_that_the_checks_have_forgotten_is_not_overrun() {
+    let trace = trace("forgotten-lease", &[]);
+    assert!(in_order(&trace, &["n1 crashes", "n3 fact Accessed", "n3 fact Accessed"]).is_ok());
+    assert!(trace.matches("fact Began").count() > 4096, "the holder's attempt is still remembered");
+}

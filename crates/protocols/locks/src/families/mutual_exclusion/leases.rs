@@ -62,6 +62,10 @@ impl Leases {
 
     pub(super) fn renewing(&mut self, lessee: Lessee, number: u64, results: &CheckResults) {
         let Some(now) = results.true_time() else { return };
+        // Many later attempts have displaced this one, so nothing is known about it.
+        if matches!(lessee, Lessee::Attempt(_)) && self.leases.get(&lessee).is_none() {
+            return;
+        }
         let lease = self.leases.entry(lessee).or_default();
         let sent = lease.request.filter(|request| request.number == number).map_or(now, |request| request.sent);
         lease.request = Some(Request { number, sent, repeated: now });
