@@ -132,7 +132,9 @@ fn verdict(Explored { exploration, findings, .. }: &Explored, limits: &Limits) -
         Ended::States => undecided("the search stopped at the --states limit"),
         Ended::Memory => undecided("the search stopped at the --memory limit"),
         Ended::Choices => undecided("a step can choose in too many ways"),
-        Ended::Violation | Ended::Exhausted if !report.beyond_start => (5, vacuous(exploration, limits)),
+        Ended::Violation | Ended::Exhausted if !report.beyond_start => {
+            (5, vacuous(exploration, findings.bounds.timers, limits))
+        }
         Ended::Violation | Ended::Exhausted => match &exploration.expects {
             Some(expected) => {
                 (1, format!("expectation not met: no violation of {expected} exists within the state constraint"))
@@ -147,8 +149,12 @@ fn verdict(Explored { exploration, findings, .. }: &Explored, limits: &Limits) -
 }
 
 /// Explains why the search proves nothing.
-fn vacuous(exploration: &Exploration, limits: &Limits) -> String {
+fn vacuous(exploration: &Exploration, timers: Option<u32>, limits: &Limits) -> String {
     let advice = match limits.requests {
+        0 if timers == Some(0) => "no timer fired and no client asked; use `--timers 1` or `--requests 1`".to_owned(),
+        requests if timers == Some(0) => {
+            format!("no timer fired; use `--timers 1`, or more than `--requests {requests}`")
+        }
         0 => "no client asked for anything; use `--requests 1`".to_owned(),
         requests => format!("use more than `--requests {requests}`, or another `--constraint`"),
     };
