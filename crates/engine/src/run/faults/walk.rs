@@ -172,8 +172,7 @@ impl World<'_> {
         self.clients.wait_for_walk();
         self.clients.has_copies |= self.walk_repeats_requests();
 
-        let text = || "a walk begins: messages get lost, and arrive late or again".to_owned();
-        self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
+        self.cluster.narrate(|chronicle, now| chronicle.strikes(now, beginning(rules)));
     }
 
     /// Ends the walk if it is this occurrence, or whichever it is.
@@ -302,4 +301,12 @@ impl Injector {
             world.walk_arrival(message);
         }
     }
+}
+
+/// Says in the story what a walk does to messages.
+fn beginning(rules: &declared::Walk) -> String {
+    let may_repeat = !rules.in_time && !rules.no_duplicates;
+    let harms = [(!rules.no_loss, "get lost"), (!rules.in_time, "arrive late"), (may_repeat, "arrive again")];
+    let harms = Vec::from_iter(harms.into_iter().filter(|(occurs, _)| *occurs).map(|(_, harm)| harm));
+    if harms.is_empty() { "a walk begins".to_owned() } else { format!("a walk begins: messages {}", harms.join(", ")) }
 }
