@@ -122,7 +122,8 @@ impl Protocol for FileSystem {
             Feature::config("three-masters", json!({ "masters": 3 })),
             Feature::config("shadow", json!({ "shadows": 1 })),
             Feature::config("two-copies", json!({ "copies": 2 })),
-            Feature::config("bit-rot", json!({ "bit_rot": 0.3 })),
+            // This rot never ends. With a dead link, every other clone times out, and the repairs fall behind for good.
+            Feature::config("bit-rot", json!({ "bit_rot": 0.3 })).not_under(&["dead-link"]),
             Feature::config("long-cache", json!({ "cache": "3s" })),
             Feature::of(
                 "lasting-files",
