@@ -108,3 +108,31 @@ fn a_hunt_says_how_to_repeat_a_run_without_a_result() {
     let command = ran.out.lines().find_map(|line| line.strip_prefix("  repeat   ")).expect("a command");
     assert_eq!(splitbrain(&command.split(' ').skip(1).collect::<Vec<_>>()).code, 4, "{command}");
 }
+
+#[test]
+fn a_node_stays_dead_unless_the_protocol_needs_it() {
+    for seed in 0..10 {
+        let seed = seed.to_string();
+        let ran = splitbrain(&["run", "raft", "--only-plan", "dead-node", "--set", "run.for=11s", "--seed", &seed]);
+        assert!(ran.code == 0 && ran.out.contains("(down)"), "{}", ran.out);
+    }
+
+    let says_so = |scenario: &[&str]| {
+        let ran = splitbrain(&[&["hunt", "--only-plan", "dead-node", "--seeds", "0..8"], scenario].concat());
+        assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+        ran.out.contains("untested   no node stayed dead")
+    };
+    assert!(says_so(&["two-phase-commit"]) && says_so(&["raft", "--set", "nodes=2"]));
+    for protocol in ["raft", "cp-store", "dynamo", "lock-service", "redis-cache", "map-reduce"] {
+        assert!(!says_so(&[protocol]), "{protocol}");
+    }
+}
+
+#[test]
+fn a_hunt_says_that_its_plan_breaks_an_assumption() {
+    let warns = |plan| {
+        let ran = splitbrain(&["hunt", "chain-replication", "--only-plan", plan, "--seeds", "0..2", "--no-shrink"]);
+        ran.err.contains("breaks an assumption of `chain-replication`")
+    };
+    assert!(warns("dead-link") && !warns("dead-node"));
+}

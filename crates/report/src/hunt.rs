@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::exercised::IdleFeature;
+use splitbrain_scenario::exercised::{IdleFeature, Struck};
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{Candidate, Covered, FailureKind, Found, Hunt, PlaceCount, Totals};
 use splitbrain_search::shrink::Reason;
@@ -219,7 +219,7 @@ pub fn json(
     properties::added_to(report, &hunt.sometimes)
 }
 
-/// Lists the plans that never ran, the checks that had nothing to check, and the features that never acted.
+/// Lists the plans that never ran, the faults and features that never acted, and the checks that had nothing to check.
 fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     let mut lines = Vec::new();
     let useful = (0..hunt.tallies.len()).filter(|plan| !hunt.skipped_plans.contains(plan));
@@ -233,6 +233,11 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     if let Some(untried @ 1..) = hunt.places.and_then(|places| places.pairs.checked_sub(places.pairs_tried?)) {
         let pairs = count(untried as u64, "pair");
         lines.push(format!("{pairs} of a place and a fault got no try: each needs a further seed, or several"));
+    }
+    match hunt.exercised.struck() {
+        Struck::Nothing => lines.push("no fault had an effect".to_owned()),
+        Struck::NotForGood => lines.push("no node stayed dead: the protocol needed each one".to_owned()),
+        Struck::AsPlanned => {}
     }
 
     for check in entry.untested_checks(scenario, &hunt.exercised) {

@@ -6,6 +6,7 @@ use crate::{Name, Runnable};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{Feature, Nanos};
+use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::overrides::Redraw;
 
@@ -18,6 +19,39 @@ pub struct Exercised {
     /// The checks that were enabled in some run, each with whether it had something to check.
     checks: Vec<(&'static str, bool)>,
     features: Vec<Tracked>,
+    /// The most that the faults of a run have achieved. `None` before the first run.
+    faults: Option<Struck>,
+}
+
+/// What the faults of a run have achieved, from the least to the most.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Struck {
+    /// None of them has changed a delivery or a state.
+    Nothing,
+    /// A node should have stayed down, but all have returned.
+    NotForGood,
+    /// They have had an effect, or the run has none.
+    #[default]
+    AsPlanned,
+}
+
+impl Struck {
+    fn of(faults: &[Fault], summary: &Summary) -> Self {
+        let keeps_down = |fault: &Fault| matches!(&fault.kind, Kind::Crash(crash) if crash.stays_down);
+        if !summary.faults.is_empty() && summary.faults.iter().all(|fault| fault.effective == 0) {
+            Struck::Nothing
+        } else if faults.iter().any(keeps_down) && summary.outside.is_empty() {
+            Struck::NotForGood
+        } else {
+            Struck::AsPlanned
+        }
+    }
+
+    fn is_as_planned(&self) -> bool {
+        *self == Struck::AsPlanned
+    }
 }
 
 /// A feature that some plan of the hunt permits.
@@ -69,6 +103,8 @@ pub struct Signs {
     /// The overrides of a guided walk.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     detour: Vec<String>,
+    #[serde(default, skip_serializing_if = "Struck::is_as_planned")]
+    struck: Struck,
 }
 
 impl Signs {
@@ -84,6 +120,7 @@ impl Signs {
             is_plain: true,
             detour: if run.redraw.is_empty() { Vec::new() } else { detour(&run.redraw, run.length).into() },
             quiet: scenario.file.workload.quiet,
+            struck: Struck::of(&scenario.file.faults, summary),
         }
     }
 }
@@ -107,7 +144,7 @@ impl Exercised {
                 });
             }
         }
-        Exercised { checks: Vec::new(), features }
+        Exercised { checks: Vec::new(), features, faults: None }
     }
 
     /// Removes the signs that earlier runs have shown already, which keeps the files of results small.
@@ -123,6 +160,7 @@ impl Exercised {
     /// Adds a run: the index of its plan, its seed and its digest.
     #[doc(hidden)]
     pub fn add(&mut self, (plan, seed, digest): (usize, u64, &str), signs: &Signs) {
+        self.faults = self.faults.max(Some(signs.struck));
         for (Name(name), is_made) in &signs.checked {
             match self.checks.iter_mut().find(|(known, _)| known == name) {
                 Some((_, was_made)) => *was_made |= is_made,
@@ -160,6 +198,12 @@ impl Exercised {
     /// Returns whether a check had something to check in some run.
     pub fn has_checked(&self, check: &str) -> bool {
         self.checks.iter().any(|(name, was_made)| *name == check && *was_made)
+    }
+
+    /// Returns the most that the faults of a run have achieved.
+    #[doc(hidden)]
+    pub fn struck(&self) -> Struck {
+        self.faults.unwrap_or_default()
     }
 
     /// Iterates over the checks that were enabled, but had nothing to check in any run.

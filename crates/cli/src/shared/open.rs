@@ -83,6 +83,12 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
     if opened.swarm.is_none() || !opened.entry.kind().varies_config {
         opened.ready.warnings().into_iter().for_each(warn_once);
     }
+    let is_ruled_out = |plan: &&String| opened.entry.not_under.iter().any(|it| it.eq_ignore_ascii_case(plan));
+    let plan = opened.swarm.as_ref().and_then(|swarm| swarm.declared().file.plan.as_ref());
+    if let Some(plan) = plan.filter(is_ruled_out) {
+        let protocol = opened.entry.name;
+        warn_once(format!("the plan `{plan}` breaks an assumption of `{protocol}`, so a failure need not be a bug"));
+    }
     if let Some(restored) = host::restored(&*opened.ready).filter(|_| catalog.progress.is_some()) {
         say(&format!("note: {restored}"));
     }

@@ -269,6 +269,12 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
         let _ = oracle;
         nodes.iter().all(|node| *node)
     }
+    /// Returns whether these nodes can serve every request if all others never return. They already satisfy
+    /// [`Protocol::needs`](crate::node::Protocol::needs).
+    #[doc(hidden)]
+    fn suffice_for_good(oracle: &Self::Oracle, nodes: &[bool]) -> bool {
+        Self::suffice(oracle, nodes)
+    }
     /// Returns whether a node takes part in decisions now. The target `follower` prefers those that do.
     #[doc(hidden)]
     fn is_voter(oracle: &Self::Oracle, node: NodeId) -> bool {

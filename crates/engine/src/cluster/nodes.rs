@@ -145,6 +145,7 @@ pub(crate) trait AnyOracle {
     fn lost_writes(&self) -> Option<splitbrain_core::node::SortedSet<RequestId>>;
     fn replica_sets(&self) -> Vec<Vec<NodeId>>;
     fn suffice(&self, nodes: &[bool]) -> bool;
+    fn suffice_for_good(&self, nodes: &[bool]) -> bool;
     fn is_voter(&self, node: NodeId) -> bool;
     fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId>;
 }

@@ -313,6 +313,10 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
         F::suffice(&self.oracle, nodes)
     }
 
+    fn suffice_for_good(&self, nodes: &[bool]) -> bool {
+        F::suffice_for_good(&self.oracle, nodes)
+    }
+
     fn is_voter(&self, node: NodeId) -> bool {
         F::is_voter(&self.oracle, node)
     }

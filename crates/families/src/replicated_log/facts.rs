@@ -255,6 +255,10 @@ impl FamilySpec for ReplicatedLog {
         oracle.suffice(nodes)
     }
 
+    fn suffice_for_good(oracle: &LogOracle, nodes: &[bool]) -> bool {
+        oracle.suffice_for_good(nodes)
+    }
+
     fn is_voter(oracle: &LogOracle, node: NodeId) -> bool {
         oracle.is_voter(node)
     }

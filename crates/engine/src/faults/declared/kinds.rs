@@ -39,6 +39,9 @@ fault_kinds! {
         /// `metadata`, `all-but-one`, `one`, `last` or `some`. Default: a random number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         choice: Option<u32>,
+        /// For a crash without `for`: whether the node stays down after the faults too, unless the protocol needs it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        stays_down: bool,
     }
 
     /// A node freezes and resumes later without noticing (SIGSTOP, a long GC pause). Incoming events wait, and the
@@ -356,6 +359,7 @@ impl Fault {
             Kind::Crash(crash) if is_forever && (crash.disk == RestartDisk::Empty || !crash.config.is_empty()) => {
                 "found `forever`, expected a time: `disk` and `config` act at the restart"
             }
+            Kind::Crash(crash) if crash.stays_down => "`stays_down` decides when the node returns: leave `for` out",
             Kind::Walk(_) if is_forever => "a walk ends with the faults: leave `for` out, or give it a time",
             Kind::Hold(_) if is_forever => "messages that are held forever are lost: use `partition`",
             Kind::Partition(_) | Kind::Degrade(_) if is_forever => match self.shape() {

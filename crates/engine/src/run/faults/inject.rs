@@ -1,6 +1,7 @@
 //! Injects planned faults, ends them, and counts which of them had an effect.
 
 use crate::erased::Blueprint;
+use crate::faults::declared::Kind;
 use crate::faults::frozen::frozen;
 use crate::faults::plan::{Action, NodeFault, Planned, Remains, Window};
 use crate::run::faults::{
@@ -136,6 +137,9 @@ impl Injector {
 
         if length == Window::Forever {
             self.lasting.add(world, planned, action.clone(), &nodes);
+        }
+        if matches!(&world.agenda.declared(planned).kind, Kind::Crash(crash) if crash.stays_down) {
+            self.lasting.keep_down(&nodes);
         }
         self.machines.begin(world, planned, length);
         note_injection(world, planned, &nodes, true);

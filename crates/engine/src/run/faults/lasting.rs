@@ -19,6 +19,8 @@ pub(crate) struct Lasting {
     targets: Vec<NodeId>,
     /// The nodes that have crashed for good.
     crashed: Vec<NodeId>,
+    /// The nodes that stay down unless the protocol needs them.
+    kept_down: Vec<NodeId>,
     /// The nodes that heal when the faults end, although some of their links do not.
     half_connected: Vec<NodeId>,
     /// For each node, whether a fault that lasts forever has affected it.
@@ -43,6 +45,15 @@ impl Lasting {
             self.crashed.extend(targets);
         }
         targets.iter().for_each(|node| self.gone[node.index()] = true);
+    }
+
+    /// Registers nodes that should not return after the faults.
+    pub fn keep_down(&mut self, nodes: &[NodeId]) {
+        self.kept_down.extend(nodes);
+    }
+
+    pub fn kept_down(&self) -> Vec<NodeId> {
+        self.kept_down.clone()
     }
 
     /// Registers a node that will never recover, although no fault has said so.

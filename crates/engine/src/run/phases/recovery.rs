@@ -32,6 +32,7 @@ impl Recovery {
         world.end_walk(None);
 
         find_corruption(world, faults);
+        give_up_spare_nodes(world, faults);
         let healed = choose_survivors(world, faults);
         let survivors = faults.lasting.without_half_connected(world, &healed);
         assert!(survivors.iter().zip(&healed).all(|(survives, heals)| *heals || !survives), "every survivor heals");
@@ -147,6 +148,22 @@ fn find_corruption(world: &mut World, faults: &mut Injector) {
         let corrupted = world.nodes.disk(id).is_corrupted();
         if corrupted && !slot.is_up && !slot.halted && !faults.lasting.is_gone(id) {
             faults.start(world, id);
+        }
+    }
+}
+
+/// Gives up each node that should stay down, if the others can serve all clients for good.
+fn give_up_spare_nodes(world: &mut World, faults: &mut Injector) {
+    // A cluster with a dead link may need all other links, and a list of survivors is the user's choice.
+    if world.setup.survivors != Survivors::Drawn || !faults.lasting.occurrences().is_empty() {
+        return;
+    }
+    for node in faults.lasting.kept_down() {
+        let mut others = Vec::from_iter(lost(world, faults).into_iter().map(|is_lost| !is_lost));
+        others[node.index()] = false;
+        let meets_needs = world.setup.needs.iter().all(|need| need.missing(|node| others[node.index()]) == 0);
+        if !world.cluster.is_up(node) && meets_needs && world.ask_oracle(|oracle| oracle.suffice_for_good(&others)) {
+            faults.lasting.give_up(node);
         }
     }
 }

@@ -113,7 +113,7 @@ impl LogOracle {
     }
 
     /// Returns whether these nodes can serve clients, whatever the members become.
-    fn suffice_for_good(&self, works: &[bool]) -> bool {
+    pub(in crate::replicated_log) fn suffice_for_good(&self, works: &[bool]) -> bool {
         let (configurations, is_in) = (self.configurations(works), |node: NodeId| works[node.index()]);
         if let Some(in_sync) = &self.in_sync {
             // The view service removes a dead server, so it has to be gone already.

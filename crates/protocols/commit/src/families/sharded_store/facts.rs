@@ -254,6 +254,11 @@ impl FamilySpec for ShardedStore {
         Some((group.0, ReplicatedLog::leads(&fact)?))
     }
 
+    /// The protocol states that it needs a majority of every group.
+    fn suffice_for_good(_: &ShardOracle, _: &[bool]) -> bool {
+        true
+    }
+
     /// The protocol adds nodes until every group has a majority.
     fn survivors(_: &ShardOracle, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
         splitbrain_families::quorum_core::majority_and_rest(nodes, lost, draws).0

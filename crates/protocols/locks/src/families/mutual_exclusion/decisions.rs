@@ -17,7 +17,7 @@ use splitbrain_core::spec::oracle::CheckResults;
 /// The memory of these checks.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Decisions {
-    terms: LeaseTerms,
+    pub(super) terms: LeaseTerms,
     /// Whether the servers are replicas of one service.
     replicated: bool,
     holders: Holders,

@@ -313,6 +313,11 @@ impl FamilySpec for MutualExclusion {
                 | LockFact::Fenced { .. }
         )
     }
+
+    fn suffice_for_good(oracle: &LockOracle, nodes: &[bool]) -> bool {
+        oracle.suffice_for_good(nodes)
+    }
+
     fn leads(_: &LockFact) -> Option<Leadership> {
         None
     }

@@ -81,6 +81,13 @@ impl Oracle<MutualExclusion> for LockOracle {
 }
 
 impl LockOracle {
+    /// Clients that have split independent servers wait for a silent one, and keep their keys meanwhile. Enough of them
+    /// can block each other for ever. Other protocols state the nodes that they need.
+    pub(super) fn suffice_for_good(&self, nodes: &[bool]) -> bool {
+        let Some(Decisions { terms, .. }) = &self.decisions else { return nodes.iter().all(|works| *works) };
+        !terms.independent || nodes.iter().take(terms.servers as usize).all(|works| *works)
+    }
+
     fn check(&mut self, node: NodeId, fact: &LockFact, results: &mut CheckResults) {
         match *fact {
             LockFact::Entered { lock, owner, fence } => self.counters.entered(node, lock, owner, fence, results),

@@ -245,6 +245,12 @@ impl FamilySpec for AsynchronousReplication {
         let first = ReplicationFact::Configured { epoch: Epoch(1), master: NodeId::new(0) };
         fact.kind() >= first.kind()
     }
+
+    /// Each protocol states the nodes that it needs.
+    fn suffice_for_good(_: &Self::Oracle, nodes: &[bool]) -> bool {
+        nodes.contains(&true)
+    }
+
     fn leads(fact: &ReplicationFact) -> Option<Leadership> {
         match fact {
             ReplicationFact::Began { epoch, .. } => Some(Leadership::Begins(epoch.0)),

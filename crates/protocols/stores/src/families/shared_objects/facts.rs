@@ -182,6 +182,11 @@ impl FamilySpec for SharedObjects {
         !matches!(fact, ObjectFact::Accepted { .. } | ObjectFact::Behind { .. } | ObjectFact::Stored { .. })
     }
 
+    /// Each protocol states the nodes that it needs.
+    fn suffice_for_good(_: &Self::Oracle, nodes: &[bool]) -> bool {
+        nodes.contains(&true)
+    }
+
     fn leads(_: &ObjectFact) -> Option<Leadership> {
         None
     }

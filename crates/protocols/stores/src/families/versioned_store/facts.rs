@@ -333,6 +333,13 @@ impl FamilySpec for VersionedStore {
         )
     }
 
+    /// The failed nodes may all own the same key.
+    fn suffice_for_good(oracle: &Self::Oracle, nodes: &[bool]) -> bool {
+        let rules = &oracle.rules;
+        let tolerated = rules.tolerated_by_reads().min(rules.copies.saturating_sub(rules.writes));
+        nodes.iter().filter(|works| !**works).count() <= tolerated
+    }
+
     fn leads(_: &VersionFact) -> Option<Leadership> {
         None
     }
