@@ -276,3 +276,8 @@ fn a_lease_that_the_checks_have_forgotten_is_not_overrun() {
     assert!(in_order(&trace, &["n1 crashes", "n3 fact Accessed", "n3 fact Accessed"]).is_ok());
     assert!(trace.matches("fact Began").count() > 4096, "the holder's attempt is still remembered");
 }
+
+#[test]
+fn clients_know_one_of_the_survivors() {
+    assert!(passes("sweep", "unknown-survivor", &["--seeds", "0..30"]).out.contains("30 as expected"));
+}

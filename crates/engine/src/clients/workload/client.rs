@@ -146,6 +146,11 @@ impl Clients {
         }
     }
 
+    /// Iterates over the nodes that clients ask in turn.
+    pub fn known_nodes(&self) -> impl Iterator<Item = NodeId> {
+        NodeId::all(self.rotation.count).map(|turn| self.rotation.node(turn))
+    }
+
     /// Lets the clients begin as if these nodes did not exist. Each is known again after [`Clients::learn_of`].
     pub fn leave_out(&mut self, newcomers: &[NodeId]) {
         let known = Vec::from_iter(NodeId::all(self.rotation.count).filter(|node| !newcomers.contains(node)));

@@ -161,7 +161,7 @@ fn give_up_spare_nodes(world: &mut World, faults: &mut Injector) {
     for node in faults.lasting.kept_down() {
         let mut others = Vec::from_iter(lost(world, faults).into_iter().map(|is_lost| !is_lost));
         others[node.index()] = false;
-        let meets_needs = world.setup.needs.iter().all(|need| need.missing(|node| others[node.index()]) == 0);
+        let meets_needs = needs(world).iter().all(|need| need.missing(|node| others[node.index()]) == 0);
         if !world.cluster.is_up(node) && meets_needs && world.ask_oracle(|oracle| oracle.suffice_for_good(&others)) {
             faults.lasting.give_up(node);
         }
@@ -185,9 +185,15 @@ fn choose_survivors(world: &mut World, faults: &Injector) -> Vec<bool> {
         survivors[id.index()] = true;
     }
     if world.setup.survivors == Survivors::Drawn {
-        meet_needs(&world.setup.needs, &mut survivors, &lost, &mut draws);
+        meet_needs(&needs(world), &mut survivors, &lost, &mut draws);
     }
     survivors
+}
+
+/// Returns what the protocol needs, and a node that clients know. They know no node that has never been a member.
+fn needs(world: &World) -> Vec<Need> {
+    let entrance = Need::of("nodes that clients ask:", world.clients.known_nodes(), 1);
+    world.setup.needs.iter().cloned().chain([entrance]).collect()
 }
 
 /// Returns for each node whether it cannot recover.
