@@ -36,9 +36,3 @@ pub(crate) fn five_voters(length: &str) -> Feature {
     });
     Feature::of("five-voters", scenario).reserved_for(&["returning-leaders", "episodes"])
 }
-
-/// Fixed members on a reliable network have the strictest limits on time.
-pub(crate) fn steady(name: &'static str, mut config: Value) -> Feature {
-    config["voters"] = Value::Null;
-    Feature::of(name, json!({ "config": config, "network": { "loss": 0 } }))
-}

@@ -10,7 +10,7 @@ pub const SOURCES: &[Source] = &[
         scenarios: &["happy-path", "leader-crash", "partitions", "figure-eight"],
         files: source_files! {
             "raft/": "client" "commit" "compaction" "config" "disk" "disruption" "election" "features" "membership"
-                "message" "mod" "node" "protocol" "reads" "replication" "state" "transfer" "waits" "words";
+                "message" "mod" "node" "protocol" "reads" "replication" "signs" "state" "transfer" "waits" "words";
             "": "features";
         },
     },
@@ -29,7 +29,7 @@ pub const SOURCES: &[Source] = &[
         scenarios: &["happy-path", "leader-crash", "partitions"],
         files: source_files! {
             "multi_paxos/": "client" "compaction" "config" "configurations" "election" "features" "learning" "message"
-                "mod" "node" "protocol" "reads" "reconfiguration" "replication" "state" "waits" "words";
+                "mod" "node" "protocol" "reads" "reconfiguration" "replication" "signs" "state" "waits" "words";
             "": "features";
         },
     },

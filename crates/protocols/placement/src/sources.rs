@@ -10,7 +10,7 @@ pub const SOURCES: &[Source] = &[
         scenarios: &["happy-path", "churn", "lagging-views"],
         files: source_files! {
             "hash_ring/": "detector" "features" "gossip" "lookup" "membership" "message" "mod" "node" "protocol" "state"
-                "surveys" "turns" "waits" "words" "workload";
+                "signs" "surveys" "turns" "waits" "words" "workload";
             "parts/placement/": "bounded" "buckets" "hash" "mod" "placed" "rendezvous" "ring" "zones";
             "parts/": "mod";
             "": "percent";
@@ -22,7 +22,7 @@ pub const SOURCES: &[Source] = &[
         scenarios: &["happy-path", "crashes", "join-under-load"],
         files: source_files! {
             "hash_table/": "client" "config" "constraints" "features" "gossip" "master" "message" "mod" "node"
-                "protocol" "replica" "state" "transfer" "waits" "words";
+                "protocol" "replica" "signs" "state" "transfer" "waits" "words";
             "parts/placement/": "bounded" "buckets" "hash" "mod" "placed" "rendezvous" "ring" "zones";
             "parts/": "mod" "register";
         },

@@ -91,7 +91,7 @@ impl MultiPaxos {
     pub(super) fn may_learn_up_to(&mut self, chosen: Index, cx: &mut Context<Self>) -> bool {
         formerly!(cx, Revision::Sixth => return true);
         self.step_down_if_lagging(chosen, cx);
-        !self.is_leader()
+        !matches!(self.role, Role::Leader { .. })
     }
 
     /// Only followers and candidates catch up, because only they ask again if an answer is lost.

@@ -1,6 +1,6 @@
 //! The optional parts of Raft that a swarm combines.
 
-use crate::features::{five_voters, reads, steady, strained_lease};
+use crate::features::{five_voters, reads, strained_lease};
 use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
 use splitbrain_parts::features::overtaken_requests;
@@ -144,4 +144,10 @@ fn smallest_groups() -> Feature {
     let mut scenario = changes("smallest-groups", &["n1", "n2"], json!(["30ms", "100ms"]), sets, true).scenario;
     scenario["nodes"] = json!(3);
     Feature::of("smallest-groups", scenario).reserved_for(&["cut-off-leaders", "episodes"])
+}
+
+/// Fixed members on a reliable network have the strictest limits on time.
+fn steady(name: &'static str, mut config: Value) -> Feature {
+    config["voters"] = Value::Null;
+    Feature::of(name, json!({ "config": config, "network": { "loss": 0 } }))
 }
