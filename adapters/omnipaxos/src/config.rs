@@ -124,8 +124,11 @@ pub(crate) fn features() -> Vec<Feature> {
         // Repeated appends hide lost messages, because each new entry shows a follower the gap.
         Feature::config("append-once", json!({ "append_once": true })),
         Feature::config("impatient", json!({ "repeat": "20ms", "give_up": "100ms" })),
-        changes("changes", ["300ms", "1s"], json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], all, ["n2", "n4"]])),
-        changes("disjoint-changes", ["300ms", "1s"], json!([["n1", "n2"], ["n3", "n4", "n5"]])),
+        // Two members have no majority if the link between them is dead.
+        changes("changes", ["300ms", "1s"], json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], all, ["n2", "n4"]]))
+            .not_under(&["dead-link"]),
+        changes("disjoint-changes", ["300ms", "1s"], json!([["n1", "n2"], ["n3", "n4", "n5"]]))
+            .not_under(&["dead-link"]),
         changes("swift-changes", ["30ms", "100ms"], swift).tested_by(&["cut-off-leaders"]),
     ]
 }

@@ -46,9 +46,10 @@ fn a_hunt_finds_nothing() {
 fn every_misuse_is_found() {
     let (_, text) = ran(&["bugs", "omnipaxos", "--starts", "1", "--most", "30", "--no-shrink"]);
     assert!(text.contains("\n1 of 8 bugs need more than 30 seeds"), "{text}");
-    // The eighth shows in about one of a thousand seeds, because any later entry repairs the gap.
-    let run = ["run", "omnipaxos", "--swarm", "--only-plan", "cut-off-leaders", "--seed", "1851"];
+    // The eighth shows in one of some thousand seeds, because any later entry repairs the gap.
+    let run = ["run", "omnipaxos", "--swarm", "--only-plan", "cut-off-leaders", "--seed", "3052"];
+    let run = [&run[..], &["--set", "workload.quiet=100ms"]].concat();
     assert_eq!(ran(&run).0, 0);
     let (code, text) = ran(&[&run[..], &["--set", r#"config.bugs=["reconnected-not-called"]"#]].concat());
-    assert!(code == 1 && text.contains("progress: "), "{text}");
+    assert!(code == 3 && text.contains("stalled"), "{text}");
 }
