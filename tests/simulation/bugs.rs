@@ -116,7 +116,10 @@ fn a_bug_that_needs_faults_survives_without_them() {
         let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
         for seed in (0..QUIET).chain([showing_seed(path, 0)]).collect::<BTreeSet<u64>>() {
             let finished = ready.run(seed, false);
-            assert_eq!(finished.verdict.kind, VerdictKind::Unmet, "{} seed {seed}", plain.id);
+            // Without its faults a scenario may break its limit anyway, as by a slow first election.
+            let has_acted = finished.summary.bugs.iter().any(|bug| bug.acted > 0);
+            let is_other_cause = finished.verdict.kind == VerdictKind::Vacuous && !has_acted;
+            assert!(finished.verdict.kind == VerdictKind::Unmet || is_other_cause, "{} seed {seed}", plain.id);
         }
     });
 }
