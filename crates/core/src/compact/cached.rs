@@ -1,9 +1,9 @@
-//! Results that are kept only to save time.
+//! Values that are no part of a state.
 
 use std::hash::{Hash, Hasher};
 
-/// A value that follows from the rest of its owner. It does not count in comparisons, so it adds no states to the
-/// exhaustive search.
+/// A value that follows from the rest of its owner, or that only timed runs use. It does not count in comparisons, so
+/// it adds no states to the exhaustive search.
 #[derive(Clone, Debug, Default)]
 pub struct Cached<T>(pub T);
 

@@ -10,6 +10,7 @@ use crate::replicated_log::spares::Spares;
 use crate::replicated_log::{Command, Entry, Index, LogFact, NodeSet, Term};
 use crate::store::{Op, Reply};
 use serde::Deserialize;
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 
@@ -55,7 +56,8 @@ pub(super) struct InSync {
     terms: Vec<Term>,
     early: EarlyReplies,
     detectors: Option<Detectors>,
-    pub spares: Spares,
+    /// Only the end of a timed run asks for these. Their counters would multiply the states of `explore`.
+    pub spares: Cached<Spares>,
 }
 
 impl InSync {
@@ -66,7 +68,7 @@ impl InSync {
             terms: vec![Term(0); nodes as usize],
             early: EarlyReplies::default(),
             detectors: rules.failover.map(|rules| Detectors::new(rules, nodes)),
-            spares: Spares::default(),
+            spares: Cached::default(),
         }
     }
 
@@ -116,9 +118,9 @@ impl InSync {
         }
 
         match (fact, self.views.last_key_value()) {
-            (LogFact::Pinged { server, .. }, _) => self.spares.add_server(server),
+            (LogFact::Pinged { server, .. }, _) => self.spares.0.add_server(server),
             (LogFact::Ticked { .. }, Some((_, view))) if view.primary == node => {
-                self.spares.ticked(view.members, disks.logs.last(node), disks.committed.last(), |server| {
+                self.spares.0.ticked(view.members, disks.logs.last(node), disks.committed.last(), |server| {
                     disks.logs.last(server)
                 });
             }

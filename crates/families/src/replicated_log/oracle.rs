@@ -140,7 +140,7 @@ impl Oracle<ReplicatedLog> for LogOracle {
     }
 
     fn unfinished(&self) -> Option<String> {
-        self.in_sync.as_ref()?.spares.overdue()
+        self.in_sync.as_ref()?.spares.0.overdue()
     }
 
     fn open_change(&self, works: &[bool]) -> Option<OpenChange> {

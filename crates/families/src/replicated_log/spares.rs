@@ -7,7 +7,7 @@ use splitbrain_core::node::{NodeId, SortedMap};
 /// A server must have joined after it has followed the primary for so many heartbeats.
 const HEARTBEATS: u32 = 20;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Spares {
     /// For each server, the heartbeats in a row at which it was outside, and had all entries of the one before.
     following: SortedMap<NodeId, u32>,
