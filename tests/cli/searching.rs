@@ -90,7 +90,7 @@ fn locks_are_searched_completely() {
 #[test]
 #[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_crash_of_two_servers_is_searched_completely() {
-    for (protocol, states) in [("primary-backup", "6,892,653"), ("chain-replication", "4,430,272")] {
+    for (protocol, states) in [("primary-backup", "7,675,173"), ("chain-replication", "4,879,065")] {
         let path = format!("scenarios/{protocol}/happy-path.json");
         let settings = ["nodes=3", "config.view_servers=1", "config.misses=1"];
         let settings = settings.iter().flat_map(|setting| ["--set", setting]);
