@@ -1,11 +1,12 @@
 //! The event loop: takes the earliest event from the queue, advances the time to it, and handles it.
 
 use crate::cluster::nodes::Envelope;
+use crate::config::Order;
 use crate::network::client_cuts::Direction;
 use crate::observe::summary::Ending;
 use crate::observe::trace::TraceEvent;
 use crate::run::{Event, Key, TimedRun, World};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, NodeId};
 
 impl TimedRun<'_> {
     /// Handles all events before `end`. Returns an ending if the run is over.
@@ -85,7 +86,7 @@ impl TimedRun<'_> {
         let event = self.world.transport.queue.event(key);
         match *event {
             _ if !self.world.all_idle() => self.handle_or_enqueue(key, *event),
-            Event::Deliver(envelope) => self.world.arrive(&envelope),
+            Event::Deliver(envelope) => self.world.arrive(&envelope, key.sequence()),
             Event::Timer { node, timer } => {
                 if self.world.transport.runs_out(node, timer, key, self.world.cluster.now) {
                     self.world.nodes.fire(node, timer, &mut self.world.cluster, &mut self.world.transport);
@@ -114,7 +115,7 @@ impl TimedRun<'_> {
         let world = &mut self.world;
         let now = world.cluster.now;
         match event {
-            Event::Deliver(envelope) => world.arrive(&envelope),
+            Event::Deliver(envelope) => world.arrive(&envelope, key.sequence()),
             Event::Timer { node, timer } => {
                 if world.transport.runs_out(node, timer, key, now) {
                     world.nodes.fire(node, timer, &mut world.cluster, &mut world.transport);
@@ -170,19 +171,25 @@ impl TimedRun<'_> {
 }
 
 impl World<'_> {
+    /// Brings a message to its receiver. `sequence` is that of its event.
     #[inline(always)]
-    pub fn arrive(&mut self, envelope: &Envelope) {
+    pub fn arrive(&mut self, envelope: &Envelope, sequence: u64) {
         if self.transport.network.cuts_any() || !self.transport.holds.is_empty() || !self.cluster.is_up(envelope.to) {
-            return self.arrive_slow(envelope);
+            return self.arrive_slow(envelope, sequence);
         }
         let traffic = &mut self.transport.network.traffic;
         traffic.delivered = traffic.delivered.wrapping_add(1);
         self.nodes.deliver(envelope, &mut self.cluster, &mut self.transport);
     }
 
+    /// Returns whether the sequence numbers of a link's messages give the order in which they must arrive.
+    pub fn is_ordered(&self, from: NodeId, to: NodeId) -> bool {
+        self.setup.network.link(from, to).order == Order::Fifo && !self.transport.network.carries_packets
+    }
+
     /// Delivers a message, or registers why it cannot be delivered.
     #[inline(never)]
-    fn arrive_slow(&mut self, envelope: &Envelope) {
+    fn arrive_slow(&mut self, envelope: &Envelope, sequence: u64) {
         let Envelope { from, to, number, message } = *envelope;
         // A message that TCP has brought is in the machine already.
         let why = if !self.transport.network.carries_packets && self.transport.network.is_cut(from, to) {
@@ -190,8 +197,10 @@ impl World<'_> {
             self.nodes.discard(message);
             "the link is cut"
         } else if let Some(by) = self.transport.holds.holder(from, to) {
+            // It must stay ahead of later ones, even if they were held first or arrive just when the hold ends.
+            let sequence = self.is_ordered(from, to).then_some(sequence);
             self.transport.effective.push(by);
-            self.transport.holds.wait(by, Event::Deliver(*envelope));
+            self.transport.holds.wait(by, (sequence, Event::Deliver(*envelope)));
             "the link is held up"
         } else if !self.cluster.is_up(to) {
             self.transport.network.traffic.at_down_node += 1;

@@ -107,11 +107,25 @@ impl TimedRun<'_> {
         // A pause may have begun since the poll was queued. Its end queues the next poll.
         if self.world.transport.active_faults.paused(node).is_none() || !self.world.cluster.is_up(node) {
             if let Some((key, event)) = self.world.inboxes.nodes[node.index()].waiting.pop_front() {
+                self.hold_followers(&event);
                 self.dispatch_slow(key, event);
             }
             self.world.schedule_poll(node);
         }
         self.world.inboxes.review(node);
+    }
+
+    /// If a message of an inbox goes into the hold of an ordered link, the later ones must not stay and overtake it.
+    fn hold_followers(&mut self, event: &Event) {
+        let &Event::Deliver(Envelope { from, to, .. }) = event else { return };
+        if self.world.transport.holds.holder(from, to).is_none() || !self.world.is_ordered(from, to) {
+            return;
+        }
+        let waiting = &mut self.world.inboxes.nodes[to.index()].waiting;
+        let follows = |(_, event): &(Key, Event)| matches!(event, Event::Deliver(other) if other.from == from);
+        let followers: VecDeque<_>;
+        (followers, *waiting) = waiting.drain(..).partition(follows);
+        followers.into_iter().for_each(|(key, event)| self.dispatch_slow(key, event));
     }
 }
 

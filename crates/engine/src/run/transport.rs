@@ -94,7 +94,8 @@ pub(crate) struct TimedTransport {
     pub effective: Vec<usize>,
     /// Nodes that have crashed and whose inboxes must be updated, each with the occurrence of its crash.
     pub crashed_nodes: Vec<(NodeId, Option<usize>)>,
-    pub holds: Holds<Event>,
+    /// A message waits with its sequence number, if it must keep that.
+    pub holds: Holds<(Option<u64>, Event)>,
     /// `None` until a walk begins.
     pub walk: Option<Box<Walk>>,
     pub active_faults: ActiveFaults,
@@ -200,9 +201,10 @@ impl TimedTransport {
     }
 
     /// Delivers messages that were waiting on held links.
-    pub fn redeliver(&mut self, now: Nanos, events: Vec<Event>) {
-        for event in events {
-            self.queue.push(now, event);
+    pub fn redeliver(&mut self, now: Nanos, events: Vec<(Option<u64>, Event)>) {
+        for (sequence, event) in events {
+            let sequence = sequence.unwrap_or_else(|| self.queue.next_sequence());
+            self.queue.push_as(now, sequence, event);
         }
     }
 

@@ -260,7 +260,8 @@ impl World<'_> {
         self.cluster.judge.covered.take_kinds();
 
         self.walk().is_repeating = is_old;
-        self.arrive(&envelope);
+        let sequence = self.transport.queue.next_sequence();
+        self.arrive(&envelope, sequence);
         self.walk().is_repeating = false;
         if self.cluster.steps == steps {
             return;
