@@ -106,6 +106,8 @@ pub(crate) struct Clients {
     settled_from: Option<Nanos>,
     /// `None` unless clients must go through all kinds of operation in that phase.
     tour: Option<Box<Tour>>,
+    /// The time in that phase in which failing clients wait. `None` unless they are those of a design.
+    lull: Option<std::ops::Range<Nanos>>,
     /// The kinds that the tour requires. They outlast it.
     required: Vec<&'static str>,
     /// The only operation that is left, during the final reads.
@@ -189,6 +191,7 @@ impl Clients {
             faults_ended: None,
             settled_from: None,
             tour: None,
+            lull: None,
             required: Vec::new(),
             final_read: None,
             unread: None,
@@ -381,11 +384,11 @@ impl Clients {
             self.disconnect(id);
             return ClientAction::Rest;
         }
-        if self.tour.is_some() && self.are_settling() {
-            return ClientAction::BeginAt(now + self.pause_in_tour(is_done));
-        }
-        let think = self.clients[id.index()].wait(id, 0, self.config.think, now, &mut self.draws);
-        ClientAction::BeginAt(now + think)
+        let pause = match self.tour.is_some() && self.are_settling() {
+            true => self.pause_in_tour(is_done),
+            false => self.clients[id.index()].wait(id, 0, self.config.think, now, &mut self.draws),
+        };
+        ClientAction::BeginAt(if is_done { now + pause } else { self.after_lull(now + pause) })
     }
 }
 

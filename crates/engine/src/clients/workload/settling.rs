@@ -49,8 +49,21 @@ impl Clients {
         self.settled_from = Some(now);
     }
 
+    /// Lets the clients of a design back off once, for a tenth of the time `limit` after its first half. A design may
+    /// rely on that, as with locks that expire: clients that retry at once could keep each other out for ever.
+    pub fn plan_lull(&mut self, now: Nanos, limit: Nanos) {
+        let start = now + Nanos(limit.0 / 2);
+        self.lull = self.lull.take().map(|_| start..start + Nanos(limit.0 / 10));
+    }
+
+    /// Returns the time of the next request of a client that has failed, and would make it at `time`.
+    pub(super) fn after_lull(&self, time: Nanos) -> Nanos {
+        self.lull.as_ref().filter(|lull| lull.contains(&time)).map_or(time, |lull| lull.end)
+    }
+
     /// Lets the clients go through all kinds of operation in the settling phase.
     pub fn plan_tour(&mut self, needs_every_kind: bool) {
+        self.lull = Some(Nanos::ZERO..Nanos::ZERO);
         if self.config.script.is_none() && self.config.clients > 0 {
             self.tour = Tour::of(&self.fresh_weights, self.config.clients, needs_every_kind).map(Box::new);
             self.required.extend(self.tour.iter().flat_map(|tour| tour.kinds_left()).map(|kind| self.names[kind]));

@@ -38,7 +38,8 @@ impl TimedRun<'_> {
         self.losses.add_to(&mut world, &mut summary);
         let replica_sets = world.nodes.oracle().replica_sets();
 
-        if summary.ending == Ending::Completed {
+        // A walk decides by itself when a client gives up.
+        if summary.ending == Ending::Completed && world.transport.walk.is_none() {
             world.clients.add_requirements(&mut summary.sometimes);
         }
         let requests = world.clients.take_requests(world.cluster.now, world.setup.run_for);

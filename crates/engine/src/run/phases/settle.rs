@@ -80,6 +80,7 @@ impl TimedRun<'_> {
         }
 
         self.world.clients.settle(began);
+        self.world.clients.plan_lull(began, self.world.setup.liveness_bound);
         machines::wind_down(&mut self.world);
         for id in self.world.clients.ids() {
             self.world.perform(id, ClientAction::BeginAt(began));
