@@ -238,6 +238,23 @@ fn scripts() {
         row(&format!("`hunt {file}`"), "", (hunt.seconds, "s"));
         row(&format!("`hunt {file}`"), "", (hunt.peak_bytes / MIB, "MiB"));
     }
+    for name in ["election", "abd"] {
+        let [small, large] = [0, 1_000].map(|entries| steps_with_log(name, entries));
+        row(&format!("`{name}.js`, 1,000 untouched entries in each node"), "none", (large / small, "times the speed"));
+    }
+}
+
+/// Returns the steps per second of a script whose nodes also have a log that they never touch.
+fn steps_with_log(name: &str, entries: u32) -> f64 {
+    let script = std::fs::read_to_string(temporary(&format!("{name}.js"))).expect("it was just copied");
+    let log = format!("log: Array.from({{ length: {entries} }}, (_, index) => ({{ term: 1, index }})), ");
+    let script = script.replace("return { role", &format!("return {{ {log}role"));
+    let script = script.replace("({ values", &format!("({{ {log}values"));
+    std::fs::write(temporary("log.js"), script).expect("the folder is writable");
+
+    let sweep = compared("sweep log.js --seeds 0..20 --set run.for=60s --jobs 1 --json", 0, None);
+    let report: Value = serde_json::from_str(&sweep.usage.output).expect("it is JSON");
+    report["sweep"]["steps"].as_f64().expect("a sweep has steps") / sweep.seconds
 }
 
 fn nodes() {

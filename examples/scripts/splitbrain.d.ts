@@ -17,6 +17,8 @@ type Milliseconds = number | readonly number[];
 interface Handlers {
   /** The number of these nodes. The default is 1 in a role, and otherwise 3. */
   nodes?: number;
+  /** Searches crash at most so many of these nodes in a run, each any number of times. With 0, they never fail. */
+  failures?: number;
   /** Returns the state of a node, at its first start and after every crash. */
   start?(cx: Cx): State;
   /** For each name of a message, its handler. `cx.from` is the sender. */
@@ -41,7 +43,9 @@ interface Protocol extends Handlers {
   /** `explore` goes on only from states in which every node meets this condition. */
   constraint?(node: State): boolean;
   /** The faults that the protocol is not meant to survive. Searches leave them out. */
-  assumes?: ("no-crashes" | "no-loss" | "no-duplicates" | "timing")[];
+  assumes?: ("no-crashes" | "no-loss" | "no-duplicates" | "timing" | "ordered-links")[];
+  /** The fields that need not exist or be read, and the handlers that need not run. Others make a search vacuous. */
+  optional?: string[];
   /** The defaults of `cx.settings`. A scenario can replace them in its `config`. */
   settings?: Record<string, unknown>;
   /** The main timeout in milliseconds, to which faults and clients scale. The default is 100. */
@@ -53,7 +57,7 @@ interface Protocol extends Handlers {
 }
 
 /** `nodes` has the states of the nodes that are up. `saved` has what is durable, also of nodes that are down. */
-type Property = (nodes: States, more: { saved: States; settings: any }) => boolean;
+type Property = (nodes: States, more: { saved: States; settings: any; history: Call[] }) => boolean;
 
 /** An array of states. Its field `n1` is the state of that node, and the name of a role is an array for that role. */
 type States = State[] & Record<string, any>;
@@ -69,6 +73,20 @@ interface ClientRequest {
   key: string;
   /** Only for `put`. */
   value: number;
+}
+
+/** A request that has reached a node, with its first answer. */
+interface Call extends ClientRequest {
+  /** Such as "c1". */
+  client: string;
+  status: "open" | "replied" | "refused";
+  /** The second argument of `cx.reply`. */
+  result: any;
+  /** The node that has answered. */
+  node: NodeId | null;
+  /** The places of its arrival and of its answer among all of those. `answered` is `Infinity` while it is open. */
+  asked: number;
+  answered: number;
 }
 
 /** All that a handler can see and do. Its actions happen in order, after it has returned. */

@@ -75,6 +75,7 @@ fn a_mistake_in_a_handler_is_a_violation_with_its_line() {
 fn a_mistake_in_a_property_is_one_too() {
     for (name, code, message) in [
         ("no-return", "{ nodes.length; }", "found undefined as its result"),
+        ("assignment", "nodes.every((node) => (node.n = 1) > 0)", "may only read"),
         ("sort", "nodes[0].list.sort().length > 0", "may only read"),
     ] {
         expect(
@@ -87,10 +88,16 @@ fn a_mistake_in_a_property_is_one_too() {
 }
 
 #[test]
+fn a_mistake_in_a_property_that_waits_is_no_stall() {
+    let script = with("", "").replace("always", "eventually").replace("=> true", "=> nodes.n7.n > 0");
+    expect("eventually", &script, 1, &["no-panic", "`fine` fails at s.js:12:"]);
+}
+
+#[test]
 fn a_field_that_nothing_defines_gets_a_warning() {
     let property = with("", "").replace("=> true", "=> nodes.every((node) => node.lists !== 7)");
-    expect("slip", &property, 0, &["warning: s.js:12: nothing defines the field `lists`; did you mean `list`?"]);
-    expect("method", &with("", "cx.setTimeout('tick', 1); cx.brodcast('Ping');"), 1, &["did you mean `broadcast`?"]);
+    expect("slip", &property, 0, &["warning: s.js:12: `lists` is read, but no `node` has it; did you mean `list`?"]);
+    expect("method", &with("", "cx.brodcast('Ping');"), 1, &["did you mean `broadcast`?"]);
     expect("helper", &with("const ping = (cx) => cx.id;", "ping(_);"), 1, &["s.js:1:", "(called from line 8)"]);
 }
 

@@ -9,7 +9,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 /// Each script, the mistake that its comment suggests, the check that catches it, and the options of `explore`.
-const MISTAKES: [(&str, [&str; 2], &str, &str); 5] = [
+pub const MISTAKES: [(&str, [&str; 2], &str, &str); 5] = [
     ("saga", FORGETS, HOLDS_NOTHING, "--requests 1"),
     ("election", [", votedFor: node.votedFor }", " }"], "one leader in a term", "--crashes 1"),
     ("abd", ["store(node, open, cx); // Why", "finish(node, open, cx); //"], "linearizable", "--requests put,get,get"),
@@ -60,11 +60,10 @@ fn each_script_is_short_and_passes_until_it_has_its_mistake() {
 /// `site/digests.mjs` requires the same of WebAssembly.
 #[test]
 fn the_scripts_have_their_pinned_digests() {
-    let line = |(name, ..): &(&str, _, _, _)| {
-        let path = format!("examples/scripts/{name}.js");
-        format!("{path} 42 {}\n", splitbrain(&["run", &path, "--seed", "42"]).value("digest"))
-    };
-    let (found, path) = (MISTAKES.iter().map(line).collect::<String>(), "tests/script-digests.txt");
+    let line = |path: String| format!("{path} 42 {}\n", splitbrain(&["run", &path, "--seed", "42"]).value("digest"));
+    let paths = MISTAKES.iter().map(|(name, ..)| format!("examples/scripts/{name}.js"));
+    let paths = paths.chain(["tests/cli/scripts/mathematics.js".to_owned()]);
+    let (found, path) = (paths.map(line).collect::<String>(), "tests/script-digests.txt");
 
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
     if std::env::var_os("UPDATE_DIGESTS").is_some() {

@@ -1,6 +1,7 @@
 //! Says what a search covers. A pass means nothing beyond that.
 
 use crate::{Explorable, Messages, Options, Search};
+use splitbrain_core::node::actor::FailureLimit;
 use splitbrain_core::node::{NodeId, RequestId};
 
 /// Longer lists of requests end with their number.
@@ -19,6 +20,10 @@ pub struct Bounds {
     pub crashes_in_steps: bool,
     /// Whether a message can arrive more than once.
     pub duplicates: bool,
+    /// Whether the links keep the order of their messages.
+    pub ordered_links: bool,
+    /// The limits of a design on the nodes that crash.
+    pub failure_limits: Vec<FailureLimit>,
     /// Whether `eventually` assumes that crashed nodes restart.
     pub fair_restarts: bool,
     /// The number of timers that may fire.
@@ -48,7 +53,9 @@ impl Bounds {
             fair_restarts: options.fair_restarts,
             timers: options.timers,
             start: None,
-            duplicates: search.messages == Messages::Set,
+            duplicates: options.order.map_or(search.messages == Messages::Set, |order| order.may_repeat),
+            ordered_links: options.order.is_some(),
+            failure_limits: Vec::new(),
         };
         for (node, id, op) in &search.requests {
             bounds.add(*id, op.to_string(), *node);
@@ -91,6 +98,9 @@ impl Bounds {
             Some(1) => "at most 1 timer fires; ".to_owned(),
             Some(timers) => format!("at most {timers} timers fire; "),
         };
-        format!("{nodes}; {crashes}; {timers}a message arrives {messages}")
+        let limits = self.failure_limits.iter().filter(|_| self.crashes > 0);
+        let limits: String = limits.map(|limit| format!("{limit}; ")).collect();
+        let order = if self.ordered_links { ", in the order of its link" } else { "" };
+        format!("{nodes}; {crashes}; {limits}{timers}a message arrives {messages}{order}")
     }
 }

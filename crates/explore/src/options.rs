@@ -3,6 +3,7 @@
 use crate::bounds::Bounds;
 use crate::report::Report;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::node::actor::{Review, Usage};
 
 /// The name of the violation that [`Options::eventually`] reports.
 pub const EVENTUALLY: &str = "eventually";
@@ -48,6 +49,27 @@ pub struct Options {
     /// Whether a request arrives at only one of its nodes, because its client never repeats it.
     #[doc(hidden)]
     pub requests_arrive_once: bool,
+    /// Whether the caller judges what the search has used of a script, together with other runs.
+    #[doc(hidden)]
+    pub skips_review: bool,
+    /// The nodes that never crash.
+    pub(crate) spared: Vec<NodeId>,
+    /// `None` if messages can overtake each other.
+    pub(crate) order: Option<LinkOrder>,
+}
+
+/// What may happen to the messages on links that keep their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct LinkOrder {
+    pub may_lose: bool,
+    pub may_repeat: bool,
+}
+
+impl LinkOrder {
+    /// Returns whether the message with this number can arrive after the one that has arrived `last`.
+    pub fn admits(self, number: u32, last: u32) -> bool {
+        number == last + 1 || self.may_lose && number > last || self.may_repeat && number == last
+    }
 }
 
 impl Options {
@@ -63,6 +85,8 @@ impl Options {
             Some("`eventually` cannot be combined with `timers`: a node may need one more to recover")
         } else if self.symmetry && self.after_schedule {
             Some("`symmetry` cannot be combined with `after_schedule`: the schedule tells the nodes apart")
+        } else if self.order.is_some() && (self.symmetry || self.losses > 0 || self.after_schedule) {
+            Some("links that keep their order cannot be combined with `symmetry`, `losses` or `after_schedule`")
         } else if self.in_flight == Some(0) {
             Some("`in_flight` is 0, so no message could arrive: expected at least 1")
         } else {
@@ -106,6 +130,14 @@ pub struct Findings {
     /// Whether the design assumes that messages are on time, which the search does not.
     #[doc(hidden)]
     pub assumes_timing: bool,
+    /// Whether a node has read its clock, which stands still in the search although timers fire.
+    #[doc(hidden)]
+    pub reads_clock: bool,
+    /// What the search has used of a script, and what that says about a pass.
+    #[doc(hidden)]
+    pub usage: Usage,
+    #[doc(hidden)]
+    pub review: Review,
     /// The options that have never acted, each with what is missing.
     pub(crate) idle_options: Vec<(&'static str, &'static str)>,
     /// The index of the first line of the schedule that cannot be played, and the reason.
@@ -128,6 +160,9 @@ impl Findings {
             reached: Vec::new(),
             unchecked: Vec::new(),
             assumes_timing: false,
+            reads_clock: false,
+            usage: Usage::new(),
+            review: Review::default(),
             idle_options: Vec::new(),
             unplayable: None,
         }

@@ -86,11 +86,13 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
 ) -> Result<Explored, ScenarioError> {
     let prepared = Prepared::of(protocol, scenario.for_tests())?;
     let (config, design) = (prepared.config_of::<N>(), prepared.harness().design);
-    let options = &design.as_ref().map_or_else(|| options.clone(), |design| design::options_for(design, options));
+    let order = prepared.scenario().file.network.order;
+    let of_design = design.as_ref().map(|design| design::options_for(design, options, order, limits.bag));
+    let options = of_design.as_ref().unwrap_or(options);
 
     let constraints = if has_numeric_bounds(limits, options) && design.is_none() { &[] } else { constraints };
-    let constraint = find_constraint(constraints, limits.constraint.as_deref());
-    let constraint = constraint.map_err(|problem| prepared.scenario().error(vec![problem]))?;
+    let error = |problem| prepared.scenario().error(vec![problem]);
+    let constraint = find_constraint(constraints, limits.constraint.as_deref()).map_err(error)?;
     let file = &prepared.scenario().file;
     let problems = problems(file, options);
     if !problems.is_empty() {
@@ -103,14 +105,9 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
         let findings = Findings::of(Report::of_nothing(Ended::Memory));
         return Ok(conclude(findings, constraint.text, file, options, Vec::new()));
     }
-    let error = |problem| prepared.scenario().error(vec![problem]);
     let given = given::<N>(file, config, options).map_err(|why| error(Problem::at("schedule", why)))?;
     let clients = Clients::<N> { config, nodes: file.nodes, keys: file.workload.keys, count: limits.requests, options };
-    let requests = catch_panic(|| clients.requests_after(&given.requests)).map_err(|panic| {
-        let (family, panic) = (N::Family::NAME, panic.of_others());
-        Problem::at("workload", format!("the family `{family}` panics as it draws operations: {panic}"))
-    });
-    let requests = requests.map_err(error)?.map_err(|why| error(Problem::at("--requests", why)))?;
+    let requests = draw_requests(&clients, &given).map_err(error)?;
 
     let mut search = Search::<N> {
         messages: if limits.bag { Messages::Bag } else { Messages::Set },
@@ -127,9 +124,12 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
     let options = &Options { holds: file.expect.holds.clone(), ..options.clone() };
     let findings = match &design {
         Some(design) => {
-            Findings { assumes_timing: design.assumes.timing, ..design::explore(design, &mut search, options, &given) }
+            let mut findings = design::explore(design, &mut search, options, &given);
+            design::review(design, file.nodes, options, &mut findings);
+            Findings { assumes_timing: design.assumes.timing, ..findings }
         }
-        None => explore_given(&search, options, &given),
+        // A built-in protocol knows that the clock stands still here.
+        None => Findings { reads_clock: false, ..explore_given(&search, options, &given) },
     };
     if let (Some((index, why)), Some(lines)) = (&findings.unplayable, &file.schedule) {
         return Err(error(Problem::at(format!("schedule[{index}]"), format!("`{}`: {why}", lines[*index]))));
@@ -145,6 +145,17 @@ pub fn explore_scenario_of<N: Protocol<Family: FamilySpec> + Explorable>(
         explored.exploration.vacuous.insert(0, why.to_owned());
     }
     Ok(explored)
+}
+
+fn draw_requests<N: Protocol<Family: FamilySpec> + Explorable>(
+    clients: &Clients<N>,
+    given: &Given<N>,
+) -> Result<Vec<(NodeId, RequestId, Op<N>)>, Problem> {
+    let requests = catch_panic(|| clients.requests_after(&given.requests)).map_err(|panic| {
+        let (family, panic) = (N::Family::NAME, panic.of_others());
+        Problem::at("workload", format!("the family `{family}` panics as it draws operations: {panic}"))
+    });
+    requests?.map_err(|why| Problem::at("--requests", why))
 }
 
 /// A constraint counts from the first start, so numbers replace the default one.
@@ -199,6 +210,7 @@ fn conclude(
     let ruled_out = ruled_out.map(|(pattern, _)| pattern.one().to_string());
 
     let mut vacuous = missing(&file.expect, needed, &findings);
+    vacuous.extend(findings.review.vacuous().cloned());
     let bugs = bugs.into_iter().filter(|bug| bug.acted == 0);
     vacuous.extend(bugs.map(|bug| format!("the planted bug `{}` never took effect", bug.bug)));
     let idle = findings.idle_options.iter();

@@ -24,13 +24,32 @@ pub(super) struct Local<N: Explorable> {
     pub stable: N::Stable,
     /// The active timers, in ascending order.
     pub timers: Vec<N::Timer>,
+    /// Its links, indexed by their other ends. Empty unless they keep their order. They outlast a crash.
+    pub links: Vec<Link>,
+}
+
+/// The numbers of the last messages that have left on a link, and that have arrived on its opposite.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub(super) struct Link {
+    sent: u32,
+    arrived: u32,
 }
 
 /// An item in flight.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) enum Item<N: Explorable> {
-    Message { from: NodeId, to: NodeId, message: N::Message },
-    Request { to: NodeId, request: RequestId, op: Op<N> },
+    /// `number` is 0 unless the link keeps its order.
+    Message {
+        from: NodeId,
+        to: NodeId,
+        number: u32,
+        message: N::Message,
+    },
+    Request {
+        to: NodeId,
+        request: RequestId,
+        op: Op<N>,
+    },
 }
 
 /// An observation that a step passes to the invariants.
@@ -75,6 +94,7 @@ pub(super) fn panicked<N: Explorable>(before: &Local<N>, panic: Panic) -> Steppe
         node: None,
         stable: N::Stable::default(),
         timers: Vec::new(),
+        links: before.links.clone(),
     });
     let observed = vec![Observation::Broken(Broken::panic(before.id, &panic)), Observation::Crashed];
     Stepped { observed, ..Stepped::of(local) }
@@ -82,46 +102,53 @@ pub(super) fn panicked<N: Explorable>(before: &Local<N>, panic: Panic) -> Steppe
 
 /// Returns the local state of a node after a crash.
 fn down<N: Explorable>(before: &Local<N>) -> Local<N> {
-    Local { id: before.id, node: None, stable: before.stable.clone(), timers: Vec::new() }
+    Local { id: before.id, node: None, stable: before.stable.clone(), timers: Vec::new(), links: before.links.clone() }
 }
 
 /// Executes one event. With `cut`, the node crashes after this number of effects.
 pub(super) fn step<N: Explorable>(
-    Typed { search, options, .. }: &Typed<N>,
+    Typed { search, options, now_read, .. }: &Typed<N>,
     items: &Interner,
     before: &Local<N>,
     event: Event,
     cut: Option<u32>,
     choices: &mut Choices,
 ) -> Stepped<N> {
-    if let Event::Crash = event {
+    let may_crash = !options.spared.contains(&before.id);
+    if let (Event::Crash, true) = (event, may_crash) {
         // The node satisfied the state constraint before the crash, and its storage has not changed.
         return Stepped { observed: vec![Observation::Crashed], ..Stepped::of(down(before)) };
     }
     let mut stepped = Stepped::of(before.clone());
-    if let Event::Lose(_) = event {
+    if let Event::Lose(_) | Event::Crash = event {
         return stepped;
     }
-    if let Event::Restart = event {
-        stepped.observed.push(Observation::Restarted);
-    }
-    if let Event::Receive(item) = event
-        && let Item::Request { request, op, .. } = items.value(item).get::<Item<N>>()
-    {
-        stepped.observed.push(Observation::Asked(*request, op.clone()));
+    match event {
+        Event::Restart => stepped.observed.push(Observation::Restarted),
+        Event::Receive(item) => match (items.value(item).get::<Item<N>>(), options.order) {
+            (Item::Message { from, number, .. }, Some(order)) => {
+                // The message stays in the network until it is its turn.
+                let link = &mut stepped.local.links[from.index()];
+                if !order.admits(*number, link.arrived) {
+                    return stepped;
+                }
+                link.arrived = *number;
+            }
+            (Item::Request { request, op, .. }, _) => stepped.observed.push(Observation::Asked(*request, op.clone())),
+            (Item::Message { .. }, None) => {}
+        },
+        _ => {}
     }
 
     // The handler reads and writes this image. The one in `stepped` changes record by record, like a disk.
-    let mut stable = before.stable.clone();
-    let mut effects = Vec::new();
-    let now_read = Cell::new(false);
-    let mut cx = context(search, before.id, &now_read, &mut stable, choices, &mut effects);
+    let (mut stable, mut effects) = (before.stable.clone(), Vec::new());
+    let mut cx = context(search, before.id, now_read, &mut stable, choices, &mut effects);
     handle(&mut stepped.local, items, event, &mut cx);
     if let Some(cut) = cut {
         return stepped.crash_after(cut, effects);
     }
-    if options.crashes_in_steps && search.crashes > 0 && !matches!(event, Event::Boot) {
-        stepped.cuts = cuts(&effects, options.eventually);
+    if options.crashes_in_steps && search.crashes > 0 && may_crash && !matches!(event, Event::Boot) {
+        stepped.cuts = cuts(&effects, options.eventually || options.order.is_some_and(|order| !order.may_lose));
     }
     let mut lazy = effects.iter().any(|effect| matches!(effect, Effect::Write { barrier: false, .. }));
     effects.drain(..).for_each(|effect| stepped.take(effect));
@@ -136,7 +163,7 @@ pub(super) fn step<N: Explorable>(
         }
         let durable = stepped.local.stable.clone();
         let Some(node) = &mut stepped.local.node else { break };
-        node.on_synced(&durable, &mut context(search, before.id, &now_read, &mut stable, choices, &mut effects));
+        node.on_synced(&durable, &mut context(search, before.id, now_read, &mut stable, choices, &mut effects));
         lazy = effects.iter().any(|effect| matches!(effect, Effect::Write { barrier: false, .. }));
         effects.drain(..).for_each(|effect| stepped.take(effect));
     }
@@ -160,13 +187,13 @@ fn counts<N: Explorable>(effect: &Effect<N>) -> bool {
 }
 
 /// Returns the numbers of effects after which a crash prevents a write or a reply. A message that is not sent is the
-/// same as one that never arrives, unless the network is fair.
-fn cuts<N: Explorable>(effects: &[Effect<N>], is_network_fair: bool) -> Vec<u32> {
+/// same as one that never arrives, unless all must arrive.
+fn cuts<N: Explorable>(effects: &[Effect<N>], must_arrive: bool) -> Vec<u32> {
     let (mut cuts, mut done) = (Vec::new(), 0);
     for effect in effects {
         let matters = match effect {
             Effect::Write { .. } | Effect::Reply { .. } => true,
-            Effect::Send { .. } => is_network_fair,
+            Effect::Send { .. } => must_arrive,
             _ => false,
         };
         if matters && done > 0 {
@@ -269,7 +296,11 @@ impl<N: Explorable> Stepped<N> {
                     Ok(Requires::FactOfAnyNode(fact)) => self.observed.push(requirement(fact, None)),
                     Err(why) => self.observed.push(Observation::Broken(Broken::not_durable(from, to, &message, why))),
                 }
-                self.sent.push(AnyValue::new(Item::<N>::Message { from, to, message }));
+                let number = local.links.get_mut(to.index()).map_or(0, |link| {
+                    link.sent += 1;
+                    link.sent
+                });
+                self.sent.push(AnyValue::new(Item::<N>::Message { from, to, number, message }));
             }
             Effect::Reply { request, outcome } => self.observed.push(Observation::Answered(request, outcome)),
             Effect::Fact(fact) => self.observed.push(Observation::Fact(fact)),

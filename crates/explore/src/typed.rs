@@ -9,7 +9,7 @@ use crate::model::{AnySearch, Event, ItemView, Model, Status, Successor};
 use crate::options::{Findings, Options};
 use crate::plan::{Explorable, Search};
 use crate::report::Report;
-use crate::step::{self, Item, Local, Observation, Stepped};
+use crate::step::{self, Item, Link, Local, Observation, Stepped};
 use splitbrain_core::node::sign::{AfterStep, Sign};
 use splitbrain_core::node::{Choices, Digest, NodeId, Op, Outcome, Reply, RequestId};
 use splitbrain_core::spec::family::{FamilySpec, kind};
@@ -17,7 +17,7 @@ use splitbrain_core::spec::oracle::{Observed, Oracle};
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::Panic;
 use splitbrain_engine::run::schedule::ScheduleStep;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fmt::Debug;
 
 /// Searches every interleaving, breadth first, until it finds a violation, reaches a limit, or has visited all states.
@@ -51,7 +51,8 @@ pub(super) fn explore_given<N: Explorable>(search: &Search<N>, options: &Options
     if let Some(conflict) = options.conflict() {
         panic!("{conflict}");
     }
-    let typed = Typed { search, options, given, idle: RefCell::new(given.signs.iter().collect()) };
+    let idle = RefCell::new(given.signs.iter().collect());
+    let typed = Typed { search, options, given, idle, now_read: Cell::new(false) };
     let mut findings = explore_any(&AnySearch {
         model: &typed,
         start: given.start.as_deref(),
@@ -69,6 +70,7 @@ pub(super) fn explore_given<N: Explorable>(search: &Search<N>, options: &Options
         history_checks: history_checks(search, options),
     });
     findings.bounds = Bounds { start: given.start.as_ref().map(Vec::len), ..Bounds::of(search, options) };
+    findings.reads_clock = typed.now_read.get();
     findings.idle_options = typed.idle.borrow().iter().map(|sign| (sign.option, sign.missing)).collect();
     findings
 }
@@ -94,6 +96,8 @@ pub(super) struct Typed<'a, N: Explorable> {
     given: &'a Given<N>,
     /// The signs that no step has shown yet.
     idle: RefCell<Vec<&'a Sign<N>>>,
+    /// Whether some handler has read its clock.
+    pub now_read: Cell<bool>,
 }
 
 impl<N: Explorable> Typed<'_, N> {
@@ -146,7 +150,8 @@ type OracleOf<N> = <<N as splitbrain_core::node::Node>::Family as FamilySpec>::O
 
 impl<N: Explorable> Model for Typed<'_, N> {
     fn unstarted(&self, id: NodeId) -> AnyValue {
-        AnyValue::new(Local::<N> { id, node: None, stable: N::Stable::default(), timers: Vec::new() })
+        let links = vec![Link::default(); self.options.order.map_or(0, |_| self.search.nodes as usize)];
+        AnyValue::new(Local::<N> { id, node: None, stable: N::Stable::default(), timers: Vec::new(), links })
     }
 
     fn request(&self, place: usize) -> AnyValue {
@@ -165,7 +170,7 @@ impl<N: Explorable> Model for Typed<'_, N> {
 
     fn item<'v>(&self, item: &'v AnyValue) -> ItemView<'v> {
         match item.get::<Item<N>>() {
-            Item::Message { from, to, message } => ItemView::Message { from: *from, to: *to, message },
+            Item::Message { from, to, message, .. } => ItemView::Message { from: *from, to: *to, message },
             Item::Request { to, request, op } => ItemView::Request { to: *to, request: *request, op },
         }
     }

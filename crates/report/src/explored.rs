@@ -81,6 +81,8 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
         let ignored = "without its times, syncs, cuts and lost replies";
         lines.insert(0, format!("start      the end of the schedule of {}, {ignored}", count(length as u64, "line")));
     }
+    lines.extend(findings.review.exercised.iter().map(|what| format!("exercised  {what}")));
+    lines.extend(findings.review.untested.iter().map(|what| format!("untested   {what}")));
     if !findings.unchecked.is_empty() && findings.report.violation.is_none() {
         lines.push(format!("untested   `{}`; `--eventually` tests that", findings.unchecked.join("`, `")));
     }
@@ -176,6 +178,9 @@ pub fn json_with(scenario: &Scenario, explored: &Explored, options: &Options) ->
         "duplicates": duplicates,
         "untested": findings.unchecked,
     });
+    if findings.bounds.ordered_links {
+        json["bounds"]["ordered_links"] = true.into();
+    }
     if let Some(timers) = findings.bounds.timers {
         json["bounds"]["timers"] = timers.into();
     }

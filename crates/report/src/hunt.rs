@@ -39,7 +39,7 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
         None if hunt.found.is_empty() && (expect.violates.is_some() || expect.stalls.is_some()) => VerdictKind::Unmet,
         None if hunt.tallies.iter().any(|tally| tally.undecided > 0) => VerdictKind::Undecided,
         None if hunt.bugs.iter().any(|(_, seeds)| *seeds == 0) => VerdictKind::Vacuous,
-        None if counting.is_empty() && hunt.sometimes.missed().next().is_some() => VerdictKind::Vacuous,
+        None if counting.is_empty() && !hunt.missing().is_empty() => VerdictKind::Vacuous,
         None => VerdictKind::Pass,
     }
 }
@@ -83,7 +83,8 @@ pub fn text(
     if hunt.is_interrupted {
         lines.push("           the hunt was interrupted before its last seed".to_owned());
     } else if is_complete(hunt) {
-        lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
+        lines.extend(hunt.missing().iter().map(|reason| format!("missing    {reason}")));
+        lines.extend(hunt.extent(candidates));
         lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
     }
     lines.extend(properties::table(&hunt.sometimes, true));
@@ -205,10 +206,14 @@ pub fn json(
         "bugs": hunt.bugs.iter().map(|(bug, seeds)| (bug.to_string(), *seeds)).collect::<Value>(),
         "failures": hunt.found.iter().zip(&hunt.strikes).enumerate().map(failure).collect::<Value>(),
         "undecided": undecided,
-        "missing": hunt.sometimes.missed().filter(|_| is_complete).map(|reason| reason.to_string()).collect::<Value>(),
+        "missing": if is_complete { hunt.missing() } else { Vec::new() },
         "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
         "plans": plans.collect::<Value>(),
     });
+    if is_complete && !hunt.extent(candidates).is_empty() {
+        report["exercised"] = json!(hunt.review.exercised);
+        report["explored"] = hunt.explored.values().cloned().collect();
+    }
     if hunt.places.is_some() {
         report["never_hit"] = json!(hunt.never_hit);
     }
@@ -221,7 +226,7 @@ pub fn json(
 
 /// Lists the plans that never ran, the faults and features that never acted, and the checks that had nothing to check.
 fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
-    let mut lines = Vec::new();
+    let mut lines = hunt.review.untested.clone();
     let useful = (0..hunt.tallies.len()).filter(|plan| !hunt.skipped_plans.contains(plan));
     let unused = useful.filter(|plan| hunt.tallies[*plan].seeds == 0).count();
     if unused > 0 {

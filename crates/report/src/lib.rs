@@ -39,6 +39,7 @@ pub mod run;
 pub mod scenario;
 pub mod selection;
 pub mod shrunk;
+pub mod smallest;
 pub mod story;
 pub mod sweep;
 pub mod table;

@@ -5,9 +5,9 @@ use crate::syntax::source::bytes_of;
 use crate::{Problem, RunConfig, Scenario, ScenarioFile};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use splitbrain_core::node::actor::Assumptions;
+use splitbrain_core::node::actor::{Assumptions, Design};
 use splitbrain_core::node::{Harness, Nanos, Span};
-use splitbrain_engine::config::WorkloadConfig;
+use splitbrain_engine::config::{Order, WorkloadConfig};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -106,7 +106,7 @@ pub(crate) fn include_script(document: &mut Value, origin: &str) -> Result<(), P
 }
 
 /// Scales the times that a scenario leaves open to the timeout of the design. Clients pause between their requests,
-/// because most sketches never forget one, and each step copies the whole state.
+/// because most sketches never forget one, and their properties look at them all.
 pub(crate) fn choose_pace(scenario: &mut Scenario, timeout: Nanos, harness: &Harness) {
     let is_open = |key: &str| !scenario.states(&format!("workload.{key}"));
     let [think, attempt, deadline] = PACE.map(is_open);
@@ -132,16 +132,34 @@ pub(crate) fn choose_pace(scenario: &mut Scenario, timeout: Nanos, harness: &Har
     }
 }
 
-/// Returns the keys that [`choose_pace`] may have chosen. A variant states all keys, so it must be given these.
-pub(crate) fn pace_of(scenario: &Scenario) -> [(&'static str, Value); 3] {
+/// Lets the links keep their order if the design assumes that, unless the scenario says otherwise.
+pub(crate) fn choose_order(scenario: &mut Scenario, assumes: Assumptions) {
+    if assumes.ordered_links && scenario.file.schedule.is_none() && !scenario.states("network.order") {
+        scenario.file.network.order = Order::Fifo;
+    }
+}
+
+/// Returns the keys that [`choose_pace`] and [`choose_order`] may have chosen. A variant states all keys, so it must be
+/// given these.
+pub(crate) fn chosen_keys(scenario: &Scenario) -> [(&'static str, Value); 4] {
     let WorkloadConfig { think, timeout, deadline, .. } = &scenario.file.workload;
-    [("workload.think", json!(think)), ("workload.timeout", json!(timeout)), ("workload.deadline", json!(deadline))]
+    [
+        ("workload.think", json!(think)),
+        ("workload.timeout", json!(timeout)),
+        ("workload.deadline", json!(deadline)),
+        ("network.order", json!(scenario.file.network.order)),
+    ]
 }
 
 /// Returns what a design allows of a fault of a plan, if anything.
-pub(crate) fn within(mut fault: Fault, assumes: Assumptions) -> Option<Fault> {
+pub(crate) fn within(mut fault: Fault, design: Option<&Design>) -> Option<Fault> {
+    let Some(Design { assumes, failure_limits, .. }) = design else { return Some(fault) };
     let is_ruled_out = match &mut fault.kind {
-        _ if assumes == Assumptions::default() => false,
+        Kind::Crash(crash) => {
+            crash.within_failures = !failure_limits.is_empty();
+            false
+        }
+        _ if *assumes == Assumptions::default() => false,
         Kind::Degrade(degrade) => {
             let change = &mut degrade.network;
             if assumes.no_loss {
@@ -152,6 +170,9 @@ pub(crate) fn within(mut fault: Fault, assumes: Assumptions) -> Option<Fault> {
             }
             if assumes.timing {
                 (change.latency, change.straggle, change.replay) = (None, None, None);
+            }
+            if assumes.ordered_links {
+                change.replay = None;
             }
             change.is_empty()
         }

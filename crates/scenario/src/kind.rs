@@ -22,6 +22,12 @@ pub struct NodeKind {
     /// Whether searches may change the settings and the size of the cluster. The settings of a program say what it
     /// expects, and without them it would fail for another cause.
     pub varies_config: bool,
+    /// Whether a hunt has a guided walk, which takes many runs.
+    pub has_walk: bool,
+    /// Whether a hunt also tries every order of a few events. Only a design is that small from its start.
+    pub has_opening: bool,
+    /// Whether a hunt runs some seeds twice. Nothing keeps an actor in Rust from reading the host's clock.
+    pub samples_determinism: bool,
     /// Whether an experiment may choose the clients that suit its measure. A program was written for its own.
     pub varies_workload: bool,
     /// Whether a schedule may need a former behaviour of the nodes. Releases do not change an external program.
@@ -101,6 +107,9 @@ impl NodeKind {
         NodeKind {
             is_cheap_to_repeat: is_model,
             varies_config: is_model && !is_design,
+            has_walk: is_model,
+            has_opening: is_design && !harness.assumptions().timing,
+            samples_determinism: is_design && harness.watcher().is_none(),
             varies_workload: is_model,
             has_former_behaviours: is_model && !is_design,
             streams_trace: is_model,

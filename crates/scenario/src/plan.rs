@@ -157,7 +157,7 @@ pub(crate) fn faults_of(
     let harness = config.harness(nodes);
     let knows_leaders = harness.hides_leaders.is_none();
     let family = protocol.family.with_leaders(harness.leaders.as_ref().filter(|leaders| leaders.members.len() > 1));
-    let lead = usual.lead.filter(|_| knows_leaders);
+    let lead = usual.lead.filter(|_| knows_leaders && (family.has_leaders || harness.design.is_none()));
     let moments = FactRoles { append: protocol.append.or(usual.append), lead, ..usual };
     // Other plans that name a leader or a follower are about leadership, but any node can die.
     let knows_leaders = knows_leaders && (family.has_leaders || name != DEAD_NODE);
@@ -189,10 +189,14 @@ pub(crate) fn faults_of(
             walk.no_duplicates = assumes.no_duplicates || !allows(grammar::OLD_COPIES);
             walk.no_crashes = !config.survives_crashes();
         }
-        fault.map(|fault| crate::design::within(fault, harness.assumptions())).transpose()
+        fault.map(|fault| crate::design::within(fault, harness.design.as_ref())).transpose()
+    };
+    let facts: Vec<&str> = match &harness.design {
+        Some(design) => design.facts.iter().map(String::as_str).collect(),
+        None => family.facts.iter().map(|fact| fact.name).collect(),
     };
     let faults: Vec<Result<Fault, String>> = match episodes.filter(|_| name == EPISODES) {
-        Some(episodes) => episodes.draw(family.facts, nodes, &|drawn| allowed(drawn)?.ok().map(Ok)),
+        Some(episodes) => episodes.draw(&facts, nodes, &|drawn| allowed(drawn)?.ok().map(Ok)),
         None => plan.faults.iter().filter_map(allowed).collect(),
     };
     if faults.is_empty() && !plan.faults.is_empty() {

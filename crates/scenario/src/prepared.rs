@@ -181,6 +181,7 @@ fn complete_workload(scenario: &mut Scenario, config: Option<&dyn Configured>, h
     crate::resolve::workload::choose(scenario, harness.plain_workload);
     if let Some(config) = config.filter(|_| harness.design.is_some()) {
         crate::design::choose_pace(scenario, config.base_timeout(), harness);
+        crate::design::choose_order(scenario, harness.assumptions());
     }
 }
 

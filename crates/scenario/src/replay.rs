@@ -1,12 +1,14 @@
 //! Plays parts of a recorded run.
 
 use crate::Prepared;
+use crate::prepared::delays;
 use crate::run::AnyRun;
 use splitbrain_core::node::RequestId;
 use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{self, Line};
+use splitbrain_engine::run::scripted::Calm;
 use splitbrain_engine::run::subset::{AnySteps, Playing};
 
 /// The steps of a run, any part of which can be played again.
@@ -35,6 +37,8 @@ pub trait Replay: Send + Sync {
     }
     /// Lets later plays deliver a similar message if the recorded one was never sent. See [`Playing::is_loose`].
     fn loosen(&mut self) {}
+    /// Lets a calm follow the steps of later plays, or no longer. They then stall if the nodes do not recover in it.
+    fn end_in_calm(&mut self, _has_calm: bool) {}
 }
 
 /// The result of playing a part of a run.
@@ -54,11 +58,12 @@ struct RecordedSteps<'s> {
     correct: Option<Prepared>,
     steps: AnySteps,
     is_loose: bool,
+    calm: Option<Calm>,
 }
 
 impl RecordedSteps<'_> {
     fn play_with(&self, scenario: &Prepared, kept: &[usize], record: bool) -> Replayed {
-        let playing = Playing { record, is_loose: self.is_loose };
+        let playing = Playing { record, is_loose: self.is_loose, calm: self.calm };
         let (outcome, steps) = self.steps.play(kept, playing, scenario.scripted_blueprint());
         let AnyRun { summary, recording, .. } = scenario.judged(outcome);
         Replayed { summary, steps, recording }
@@ -97,6 +102,15 @@ impl Replay for RecordedSteps<'_> {
     fn loosen(&mut self) {
         self.is_loose = true;
     }
+
+    fn end_in_calm(&mut self, has_calm: bool) {
+        let Prepared { config, scenario, network, .. } = self.simulation;
+        let nodes = scenario.file.nodes;
+        self.calm = has_calm.then(|| Calm {
+            limit: config.liveness_bound(nodes, &delays(&scenario.file, network)),
+            loses_messages: !config.harness(nodes).assumptions().no_loss,
+        });
+    }
 }
 
 impl Prepared {
@@ -108,7 +122,7 @@ impl Prepared {
         let steps = AnySteps::of(self.script(lines, false), rehearsal);
 
         let all: Vec<usize> = (0..steps.count()).collect();
-        let (mut outcome, steps) = steps.play(&all, Playing { record, is_loose: false }, blueprint);
+        let (mut outcome, steps) = steps.play(&all, Playing { record, ..Playing::default() }, blueprint);
         // A violation ends the run before the remaining lines.
         let ended = matches!(outcome.summary.ending, Ending::Violated(_));
         let reached = steps.last().filter(|_| ended).map_or(all.len(), |last| last + 1);
@@ -118,7 +132,7 @@ impl Prepared {
 
     /// Runs from `seed` and returns the steps of the run.
     pub(crate) fn replay(&self, seed: u64) -> Result<Box<dyn Replay + '_>, String> {
-        if self.protocol().safe_only_in_time || self.config.harness(self.scenario.file.nodes).assumptions().timing {
+        if self.protocol().safe_only_in_time {
             return Err(
                 "the protocol is safe only if messages arrive in time, and a schedule delays them freely".into()
             );
@@ -141,6 +155,7 @@ impl Prepared {
             correct: self.without_bugs().filter(is_correct),
             steps,
             is_loose: false,
+            calm: None,
         }))
     }
 

@@ -17,6 +17,7 @@ use conditions::network;
 use features::Selection;
 use scale::Scale;
 use serde_json::{Map, Value, json};
+use splitbrain_core::node::actor::Usage;
 use splitbrain_core::node::{Digest, Feature, Nanos, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
 use std::hash::Hasher;
@@ -24,6 +25,19 @@ use std::sync::Arc;
 
 /// Prepares a scenario.
 pub type Prepare = dyn Fn(Scenario) -> Result<Box<dyn Runnable>, ScenarioError> + Send + Sync;
+
+/// Searches every order of events in a scenario, with so many requests and within so many states.
+pub type Explorer = dyn Fn(&Scenario, u32, usize) -> Option<Opening> + Send + Sync;
+
+/// The result of a short exhaustive search.
+pub struct Opening {
+    /// The steps to a violation, if there is one.
+    pub schedule: Option<Vec<String>>,
+    /// A sentence about the orders that the search has tried.
+    pub covered: String,
+    /// What it has used of a script.
+    pub usage: Usage,
+}
 
 /// What a swarm can draw for a protocol.
 pub struct Choices {
@@ -51,6 +65,9 @@ pub struct Swarm {
     signs: &'static [(&'static str, &'static [&'static str])],
     /// The plans under which the protocol guarantees nothing.
     not_under: &'static [&'static str],
+    /// The exhaustive search, if a hunt makes it in place of a plan.
+    #[doc(hidden)]
+    pub explorer: Option<Arc<Explorer>>,
 }
 
 /// The maximum number of attempts to draw a valid scenario. Some combinations of features are invalid.
@@ -89,7 +106,7 @@ impl Swarm {
             }
         }
         let scale = plain.kind().scale;
-        Ok(Swarm { scale, plain: plain.into(), scenario, choices, prepare, signs: &[], not_under: &[] })
+        Ok(Swarm { scale, plain: plain.into(), scenario, choices, prepare, signs: &[], not_under: &[], explorer: None })
     }
 
     /// Adds [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
@@ -177,7 +194,9 @@ impl Swarm {
         scenario["workload"].as_object_mut()?.retain(|key, _| key != "once" && !drops_load(key));
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         if self.plain.harness().design.is_some() {
-            crate::design::pace_of(self.plain.scenario()).iter().try_for_each(|(key, time)| set(key, time.clone()))?;
+            crate::design::chosen_keys(self.plain.scenario())
+                .into_iter()
+                .try_for_each(|(key, value)| set(key, value))?;
         }
         let scale = self.scale;
         if scale.varies_cluster {
@@ -222,15 +241,21 @@ impl Swarm {
         if let Some(Value::Array(more)) = more_faults {
             scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);
         }
-        let mut variant = self.scenario.with_document(scenario);
-        let file = &mut variant.file;
         overrides.extend_from_slice(further);
-        file.expect = file.expect.of_swarm(&overrides).with_stricter(self.plain.harness().stricter_checks).into();
-        (file.seed, file.seeds) = (None, None);
-        file.swarm.clear();
+        let mut variant = self.variant_of(scenario, &overrides);
         variant.drawn = Some(features.iter().map(|feature| feature.name).collect());
         (variant.overrides, variant.episodes) = (overrides, episodes.map(Box::new));
         (self.prepare)(variant).ok()
+    }
+
+    /// Turns a drawn document into the scenario of a single run.
+    fn variant_of(&self, document: Value, overrides: &[String]) -> Scenario {
+        let mut variant = self.scenario.with_document(document);
+        let file = &mut variant.file;
+        file.expect = file.expect.of_swarm(overrides).with_stricter(self.plain.harness().stricter_checks).into();
+        (file.seed, file.seeds) = (None, None);
+        file.swarm.clear();
+        variant
     }
 
     /// Adds the user's checks to those of the features, which would replace them.

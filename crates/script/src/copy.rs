@@ -1,24 +1,16 @@
-//! Copies a value out of the interpreter, or says why that is impossible.
+//! Copies a value out of the interpreter, or says why that is impossible. Of a view, it copies only what was touched.
 
-use crate::data::{Alias, Data, Field, Snapshot};
-use rquickjs::{Array, Atom, Exception, Function, Object, Type, Value};
+use crate::data::{Aliases, Collection, Data, Keys, Kind, Slot, Snapshot};
+use crate::record::Owner;
+use crate::shared::Shared;
+use crate::view::View;
+use rquickjs::{Array, Atom, Class, Exception, Object, Type, Value};
 use splitbrain_core::compact::Lookup;
 use std::rc::Rc;
 
-/// The maximum number of values in a state or a message. A text counts once for so many bytes.
+/// The maximum number of values in a state or a message.
 const VALUES_MAX: usize = 100_000;
-const BYTES_PER_VALUE: usize = 16;
 const DEPTH_MAX: usize = 100;
-
-/// The helpers of `prelude/sandbox.js`.
-#[derive(Clone, Copy)]
-pub(crate) struct Tools<'a, 'js>(pub &'a Object<'js>);
-
-impl<'js> Tools<'_, 'js> {
-    pub fn function(self, name: &str) -> rquickjs::Result<Function<'js>> {
-        self.0.get(name)
-    }
-}
 
 /// The reason why there is no copy.
 enum Obstacle {
@@ -43,6 +35,10 @@ impl Obstacle {
         Obstacle::Unfit { found: found.into(), path: Vec::new() }
     }
 
+    fn too_deep() -> Self {
+        Obstacle::unfit(format!("more than {DEPTH_MAX} levels of objects"))
+    }
+
     fn below(mut self, step: impl FnOnce() -> String) -> Self {
         if let Obstacle::Unfit { path, .. } = &mut self {
             path.push(step());
@@ -53,22 +49,16 @@ impl Obstacle {
 
 /// Copies a value. Its parts that equal those of `like` share their memory. Errors call the value `name`.
 pub(crate) fn copy<'js>(
-    tools: Tools<'_, 'js>,
+    shared: &Shared<'js>,
     value: Value<'js>,
     like: &Data,
-    name: &str,
+    (name, owner): (&str, Owner),
 ) -> rquickjs::Result<Snapshot> {
-    let mut copier = Copier {
-        tools,
-        plain: tools.0.get_prototype(),
-        numbers: Lookup::new(),
-        objects: Vec::new(),
-        aliases: Vec::new(),
-        size: 0,
-    };
+    let (numbers, objects, aliases) = (Lookup::new(), Vec::new(), None);
+    let mut copier = Copier { shared, numbers, objects, parent: None, aliases, repeated: 0, depth: 0, visited: 0 };
 
-    let why = match copier.value(value, like, 0) {
-        Ok(data) => return Ok(Snapshot { data, aliases: copier.aliases }),
+    let why = match copier.value(value, like, ROOT, &|| owner) {
+        Ok(data) => return Ok(Snapshot { data, aliases: copier.aliases.map(Rc::new) }),
         Err(Obstacle::Thrown(error)) => return Err(error),
         Err(Obstacle::TooLarge) => format!("`{name}` has more than {VALUES_MAX} values: remove what is finished"),
         Err(Obstacle::Unfit { found, path }) => format!(
@@ -77,149 +67,267 @@ pub(crate) fn copy<'js>(
             path.into_iter().rev().take(8).collect::<String>()
         ),
     };
-    Err(Exception::throw_message(tools.0.ctx(), &why))
+    Err(Exception::throw_message(shared.ctx(), &why))
+}
+
+/// Copies the key of a set or a map. Returns `None` if no long one can have it.
+pub(crate) fn copy_key(key: Value) -> Option<Data> {
+    // A set does not tell 0 from -0.
+    let number = key.as_number().map(|number| Data::number(number + 0.0));
+    number.or_else(|| (!key.is_object()).then(|| primitive(key, &Data::Undefined).ok())?)
+}
+
+/// The slot of the whole value. No path has it.
+const ROOT: Slot = Slot { place: 0, is_value: true };
+
+fn slot(place: usize, is_value: bool) -> Slot {
+    Slot { place: place as u32, is_value }
 }
 
 struct Copier<'a, 'js> {
-    tools: Tools<'a, 'js>,
-    /// `Object.prototype`.
-    plain: Option<Object<'js>>,
-    /// The number of the first occurrence of each object.
-    numbers: Lookup<Value<'js>, u32>,
-    /// The objects by their numbers. `None` for an alias, and until an object is complete.
-    objects: Vec<Option<Copied>>,
-    aliases: Vec<Alias>,
-    size: usize,
+    shared: &'a Shared<'js>,
+    /// The index of each object in `objects`.
+    numbers: Lookup<Value<'js>, usize>,
+    objects: Vec<Met>,
+    /// The index of the object whose parts are being copied.
+    parent: Option<usize>,
+    aliases: Option<Aliases>,
+    /// The number of objects that have occurred twice.
+    repeated: u32,
+    depth: usize,
+    visited: usize,
 }
 
-#[derive(Clone)]
-struct Copied {
-    data: Data,
-    size: usize,
+/// The first occurrence of an object.
+struct Met {
+    parent: Option<usize>,
+    slot: Slot,
+    /// `None` until it is complete.
+    data: Option<Data>,
+    /// Its number among the objects that occur again.
+    alias: Option<u32>,
 }
+
+type Copied = Result<Data, Obstacle>;
 
 impl<'js> Copier<'_, 'js> {
-    fn grow(&mut self, values: usize) -> Result<(), Obstacle> {
-        self.size = self.size.saturating_add(values);
-        if self.size > VALUES_MAX { Err(Obstacle::TooLarge) } else { Ok(()) }
-    }
-
-    fn value(&mut self, value: Value<'js>, like: &Data, depth: usize) -> Result<Data, Obstacle> {
-        self.grow(1)?;
-        if let Some(number) = value.as_number() {
-            return Ok(Data::number(number));
-        }
-        if value.is_object() {
-            return self.shared(value, like, depth);
-        }
-
-        Ok(match value.type_of() {
-            Type::Undefined => Data::Undefined,
-            Type::Null => Data::Null,
-            Type::Bool => Data::Bool(value.as_bool() == Some(true)),
-            Type::String => {
-                let like = if let Data::Text(text) = like { Some(text) } else { None };
-                Data::Text(self.text(rquickjs::String::from_value(value)?, like)?)
-            }
-            Type::BigInt => return Err(Obstacle::unfit("a BigInt")),
-            _ => return Err(Obstacle::unfit("a symbol")),
-        })
-    }
-
-    fn text(&mut self, text: rquickjs::String<'js>, like: Option<&Rc<str>>) -> Result<Rc<str>, Obstacle> {
-        let text = match text.to_cstring().and_then(rquickjs::CString::validate) {
-            Err(rquickjs::Error::Utf8(_)) => return Err(Obstacle::unfit("a string with half of a surrogate pair")),
-            text => text?,
+    fn value(&mut self, value: Value<'js>, like: &Data, slot: Slot, owner: &dyn Fn() -> Owner) -> Copied {
+        self.visited += 1;
+        let data = match value.is_object().then(|| self.numbers.get(&value)).flatten() {
+            _ if self.visited > 2 * VALUES_MAX => return Err(Obstacle::TooLarge),
+            Some(first) => self.alias(*first, slot)?,
+            None if value.is_object() => self.first_occurrence(value, like, slot, owner())?,
+            None => primitive(value, like)?,
         };
-        self.grow(text.len() / BYTES_PER_VALUE)?;
-        Ok(like.filter(|like| ***like == *text.as_str()).cloned().unwrap_or_else(|| text.as_str().into()))
+        match data.totals() {
+            totals if totals.size > VALUES_MAX => Err(Obstacle::TooLarge),
+            totals if totals.depth > DEPTH_MAX => Err(Obstacle::too_deep()),
+            _ => Ok(data),
+        }
     }
 
-    /// Copies an object, unless it has occurred before.
-    fn shared(&mut self, value: Value<'js>, like: &Data, depth: usize) -> Result<Data, Obstacle> {
-        let number = self.objects.len() as u32;
-        self.objects.push(None);
-        if let Some(first) = self.numbers.get(&value).copied() {
-            let earlier = self.objects[first as usize].clone();
-            let Copied { data, size } = earlier.ok_or_else(|| Obstacle::unfit("an object that contains itself"))?;
-            self.aliases.push(Alias { number, first });
-            return self.grow(size).map(|()| data);
+    fn first_occurrence(&mut self, value: Value<'js>, like: &Data, slot: Slot, owner: Owner) -> Copied {
+        if self.depth == DEPTH_MAX {
+            return Err(Obstacle::too_deep());
         }
-        if depth == DEPTH_MAX {
-            return Err(Obstacle::unfit(format!("more than {DEPTH_MAX} levels of objects")));
-        }
+        let (index, parent) = (self.objects.len(), self.parent);
+        self.numbers.insert(value.clone(), index);
+        self.objects.push(Met { parent, slot, data: None, alias: None });
 
-        self.numbers.insert(value.clone(), number);
-        let before = self.size;
-        let data = self.object(Object::from_value(value)?, like, depth + 1)?;
+        (self.parent, self.depth) = (Some(index), self.depth + 1);
+        let data = self.object(value, like.as_collection(), owner)?;
+        (self.parent, self.depth) = (parent, self.depth - 1);
+
         let data = if data == *like { like.clone() } else { data };
-        self.objects[number as usize] = Some(Copied { data: data.clone(), size: self.size - before });
+        Ok(self.objects[index].data.insert(data).clone())
+    }
+
+    fn alias(&mut self, first: usize, slot: Slot) -> Copied {
+        let Met { parent, slot: first_slot, ref data, alias } = self.objects[first];
+        let data = data.clone().ok_or_else(|| Obstacle::unfit("an object that contains itself"))?;
+        let number = alias.unwrap_or(self.repeated);
+        if alias.is_none() {
+            (self.objects[first].alias, self.repeated) = (Some(number), number + 1);
+            self.note_alias(parent, first_slot, number);
+        }
+        self.note_alias(self.parent, slot, number);
         Ok(data)
     }
 
-    fn object(&mut self, object: Object<'js>, like: &Data, depth: usize) -> Result<Data, Obstacle> {
-        let prototype = object.get_prototype();
-        if prototype == self.plain || prototype.is_none() {
-            return self.fields(&object, like, depth);
+    fn note_alias(&mut self, mut parent: Option<usize>, mut slot: Slot, number: u32) {
+        let mut path = Vec::new();
+        while let Some(index) = parent {
+            path.push(slot);
+            (parent, slot) = (self.objects[index].parent, self.objects[index].slot);
+        }
+        path.reverse();
+        self.aliases.get_or_insert_default().insert(&path, number);
+    }
+
+    fn object(&mut self, value: Value<'js>, like: Option<&Collection>, owner: Owner) -> Copied {
+        if let Some(long_array) = value.as_proxy() {
+            return match long_array.handler()?.get("view")? {
+                Some(view) => self.view(&view, owner),
+                None => self.array(&long_array.target()?, like, owner),
+            };
+        }
+        if let Some(object) = value.as_object() {
+            if let Some(view) = object.as_class() {
+                return self.view(view, owner);
+            }
+            let prototype = object.get_prototype();
+            if prototype.as_ref().is_none_or(|prototype| *prototype == self.shared.plain) {
+                return self.fields(object, like, owner);
+            }
+            if object.is_array() && prototype == self.shared.array {
+                return self.array(object, like, owner);
+            }
         }
 
-        let likes = match like {
-            Data::Array(items) | Data::Set(items) | Data::Map(items) => &items[..],
-            _ => &[],
+        let (found, content): (String, Value) = {
+            let unpacked: Array = self.shared.function("unpack")?.call((value,))?;
+            (unpacked.get(0)?, unpacked.get(1)?)
         };
-        if object.is_array() && prototype == Some(self.tools.0.get("arrayPrototype")?) {
-            return Ok(Data::Array(self.items(Array::from_value(object.into_value())?, likes, depth)?));
-        }
-
-        // A set and a map become arrays. Anything else becomes its description.
-        let unpacked: Object = self.tools.function("unpack")?.call((object,))?;
-        match (unpacked.get("set")?, unpacked.get("map")?) {
-            (Some(items), _) => Ok(Data::Set(self.items(items, likes, depth)?)),
-            (None, Some(entries)) => Ok(Data::Map(self.items(entries, likes, depth)?)),
-            (None, None) => Err(Obstacle::unfit(unpacked.get::<_, String>("found")?)),
+        match (&*found, content.as_object()) {
+            ("view", Some(view)) => self.view(view.as_class().expect("the prelude has got it as one"), owner),
+            ("set", Some(items)) => self.entries(Kind::Set, items, like, owner),
+            ("map", Some(entries)) => self.entries(Kind::Map, entries, like, owner),
+            _ => Err(Obstacle::unfit(found)),
         }
     }
 
-    fn fields(&mut self, object: &Object<'js>, like: &Data, depth: usize) -> Result<Data, Obstacle> {
-        let mut likes = if let Data::Object(fields) = like { &fields[..] } else { &[] };
-        let keys = object.keys::<Atom>();
-        let mut fields = Vec::with_capacity(keys.len().min(VALUES_MAX));
+    fn view(&mut self, view: &Class<'js, View<'js>>, owner: Owner) -> Copied {
+        // A getter in one of its parts may use the view, so it must not stay borrowed.
+        let (source, held, places) = {
+            let view = view.borrow();
+            let places = view.changes.as_ref().map(|_| view.places());
+            (view.source.clone(), Vec::from_iter(view.held.clone()), places)
+        };
+        let (shared, kind) = (self.shared, source.kind);
+        let key_at = |place| if kind == Kind::Array { Data::Undefined } else { view.borrow().key_at(place).clone() };
+        let mut part = |index: usize, place: usize, value: &Value<'js>| {
+            let key = key_at(place);
+            let owner = || shared.part(owner, shared.word(&key).filter(|_| kind == Kind::Object));
+            let like = source.values.get(place).unwrap_or(&Data::Undefined);
+            self.value(value.clone(), like, slot(index, true), &owner).map_err(|why| why.below(|| step_to(&key, index)))
+        };
 
-        for key in keys {
-            let key = key?;
-            let name = self.text(key.to_js_string()?, likes.first().map(|like| &like.name))?;
-            // A step seldom adds or removes more than one field.
-            let place = likes.iter().take(2).position(|like| like.name == name);
-            let like = place.map_or(&Data::Undefined, |place| &likes[place].value);
-            likes = &likes[place.map_or(0, |place| place + 1)..];
+        let Some(places) = places else {
+            let mut values: Option<Vec<Data>> = None;
+            for (place, value) in &held {
+                let data = part(*place, *place, value)?;
+                if data != source.values[*place] {
+                    values.get_or_insert_with(|| source.values.clone())[*place] = data;
+                }
+            }
+            let changed = values.map(|values| Data::collection(kind, source.keys.clone(), values));
+            return Ok(changed.unwrap_or_else(|| Data::Collection(source.clone())));
+        };
 
-            let value = self.value(object.get(key)?, like, depth).map_err(|why| why.below(|| format!(".{name}")))?;
-            fields.push(Field { name, value });
+        let mut values = Vec::with_capacity(places.len());
+        for (index, place) in places.iter().enumerate() {
+            values.push(match held.binary_search_by_key(place, |(place, _)| *place) {
+                Ok(found) => part(index, *place, &held[found].1)?,
+                Err(_) => source.values[*place].clone(),
+            });
         }
-        Ok(Data::Object(fields.into()))
+        let view = view.borrow();
+        let keys = || Keys::of(places.iter().map(|place| view.key_at(*place).clone()).collect());
+        Ok(Data::collection(kind, if kind == Kind::Array { source.keys.clone() } else { keys() }, values))
     }
 
-    fn items(&mut self, array: Array<'js>, likes: &[Data], depth: usize) -> Result<Rc<[Data]>, Obstacle> {
-        // `Array::len` accepts only small lengths.
-        let length = array.as_object().get::<_, f64>("length")? as usize;
-        if length > VALUES_MAX {
-            return Err(Obstacle::TooLarge);
-        }
+    fn fields(&mut self, object: &Object<'js>, like: Option<&Collection>, owner: Owner) -> Copied {
+        let (shared, like) = (self.shared, like.filter(|like| like.kind == Kind::Object));
+        let (mut names, mut values, mut cursor) = (Vec::new(), Vec::new(), 0);
+        for atom in object.keys::<Atom>() {
+            let atom = atom?;
+            let key = shared.key(&atom)?;
+            key.word.into_iter().for_each(|field| shared.record.borrow_mut().wrote(owner, field, false));
 
+            let place = like.and_then(|like| like.keys.find(&key.name, cursor));
+            cursor = place.unwrap_or(cursor);
+            let like = like.zip(place).map_or(&Data::Undefined, |(like, place)| &like.values[place]);
+            let value = self.value(object.get(atom)?, like, slot(values.len(), true), &|| shared.part(owner, key.word));
+            values.push(value.map_err(|why| why.below(|| step_to(&key.name, 0)))?);
+            names.push(key.name);
+        }
+        Ok(Data::collection(Kind::Object, keys_like(names, like), values))
+    }
+
+    fn array(&mut self, array: &Object<'js>, like: Option<&Collection>, owner: Owner) -> Copied {
+        let (shared, length) = (self.shared, length_of(array)?);
         let mut items = Vec::with_capacity(length);
         for index in 0..length {
-            let item: Value = array.get(index)?;
-            let is_hole = item.is_undefined() && !array.as_object().contains_key(index as u32)?;
-            let item = self.value(item, likes.get(index).unwrap_or(&Data::Undefined), depth);
+            let item: Value = array.get(index as u32)?;
+            let is_hole = item.is_undefined() && !array.contains_key(index as u32)?;
+            // A new item usually has the keys of the one before it.
+            let like = like.and_then(|like| like.values.get(index)).or(items.last()).unwrap_or(&Data::Undefined);
+            let item = self.value(item, like, slot(index, true), &|| shared.part(owner, None));
             let item = item.map_err(|why| why.below(|| format!("[{index}]")))?;
             items.push(if is_hole { Data::Hole } else { item });
         }
 
         // Indexes come before all other keys.
         let indexes = items.iter().filter(|item| **item != Data::Hole).count();
-        match array.as_object().keys::<Atom>().nth(indexes).transpose()? {
+        match array.keys::<Atom>().nth(indexes).transpose()? {
             Some(key) => Err(Obstacle::unfit(format!("an array with the key `{}`", key.to_string_lossy()?))),
-            None => Ok(items.into()),
+            None => Ok(Data::collection(Kind::Array, shared.no_keys.clone(), items)),
         }
     }
+
+    /// Copies the items of a set, or the pairs of a map.
+    fn entries(&mut self, kind: Kind, entries: &Object<'js>, like: Option<&Collection>, owner: Owner) -> Copied {
+        let (shared, mut keys, mut values) = (self.shared, Vec::new(), Vec::new());
+        for index in 0..length_of(entries)? {
+            let mut part = |value, likes: Option<&Vec<Data>>, is_value| {
+                let like = likes.and_then(|likes| likes.get(index)).unwrap_or(&Data::Undefined);
+                let part = self.value(value, like, slot(index, is_value), &|| shared.part(owner, None));
+                part.map_err(|why| why.below(|| format!("[{index}]")))
+            };
+            let (of_keys, of_values) = like.map(|like| (&like.keys.items, &like.values)).unzip();
+            if kind == Kind::Set {
+                keys.push(part(entries.get(index as u32)?, of_keys, false)?);
+                values.push(Data::Undefined);
+            } else {
+                let pair: Array = entries.get(index as u32)?;
+                keys.push(part(pair.get(0)?, of_keys, false)?);
+                values.push(part(pair.get(1)?, of_values, true)?);
+            }
+        }
+        Ok(Data::collection(kind, keys_like(keys, like), values))
+    }
+}
+
+fn primitive(value: Value, like: &Data) -> Copied {
+    if let Some(number) = value.as_number() {
+        return Ok(Data::number(number));
+    }
+    match value.type_of() {
+        Type::Undefined => Ok(Data::Undefined),
+        Type::Null => Ok(Data::Null),
+        Type::Bool => Ok(Data::Bool(value.as_bool() == Some(true))),
+        Type::String => match rquickjs::String::from_value(value)?.to_cstring().and_then(rquickjs::CString::validate) {
+            Ok(text) if like.as_text().is_some_and(|like| *like.text == *text.as_str()) => Ok(like.clone()),
+            Ok(text) => Ok(Data::text(text.as_str())),
+            Err(rquickjs::Error::Utf8(_)) => Err(Obstacle::unfit("a string with half of a surrogate pair")),
+            Err(error) => Err(error.into()),
+        },
+        Type::BigInt => Err(Obstacle::unfit("a BigInt")),
+        _ => Err(Obstacle::unfit("a symbol")),
+    }
+}
+
+/// `Array::len` accepts only small lengths.
+fn length_of(array: &Object) -> Result<usize, Obstacle> {
+    let length = array.get::<_, f64>(rquickjs::atom::PredefinedAtom::Length)? as usize;
+    if length > VALUES_MAX { Err(Obstacle::TooLarge) } else { Ok(length) }
+}
+
+fn keys_like(items: Vec<Data>, like: Option<&Collection>) -> Rc<Keys> {
+    like.filter(|like| like.keys.items == items).map_or_else(|| Keys::of(items), |like| like.keys.clone())
+}
+
+/// Returns the part of a path that leads to an entry.
+fn step_to(key: &Data, index: usize) -> String {
+    key.as_text().map_or_else(|| format!("[{index}]"), |name| format!(".{}", name.text))
 }

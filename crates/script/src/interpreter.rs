@@ -3,26 +3,31 @@
 //! Nothing may stay in the interpreter between two calls. The prelude freezes all that a script can reach, and watches
 //! its global variables. It cannot see into closures, so some calls are repeated in a new instance of the script.
 
-use crate::copy::{Tools, copy};
+use crate::actor::Scripted;
+use crate::copy::copy;
 use crate::data::{Data, Snapshot};
+use crate::evidence::readings;
 use crate::mistake::{BEFORE, FILE, Kind, Mistake};
 use crate::natives::{Step, natives};
+use crate::properties::{History, Known, Sight};
 use crate::restore::{frozen, restore};
 use crate::script::{Function, Program, Script};
-use crate::shown::Shown;
+use crate::shared::Shared;
+use crate::source::{Repetition, Source};
 use rquickjs::context::{EvalOptions, intrinsic};
-use rquickjs::{Context, Ctx, Object, Persistent, Runtime};
+use rquickjs::{Context, Ctx, Object, Runtime};
 use splitbrain_core::node::NodeId;
+use splitbrain_simple::{Nodes, Reading};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError};
 
 const PRELUDE: &str = concat!(
-    "(function (native) {",
+    "(function (native, words) {",
     include_str!("prelude/sandbox.js"),
     include_str!("prelude/definition.js"),
     include_str!("prelude/context.js"),
-    include_str!("prelude/slips.js"),
+    include_str!("prelude/views.js"),
     include_str!("prelude/instance.js"),
     "return host; })",
 );
@@ -48,17 +53,23 @@ type Intrinsics = (
     intrinsic::Json,
     intrinsic::MapSet,
     intrinsic::Promise,
+    intrinsic::Proxy,
 );
+
+/// The name of a handler, and its second argument.
+pub(crate) type Argument<'a> = (&'static str, &'a Snapshot);
 
 /// The call of a handler.
 pub(crate) struct Call<'a> {
     pub function: Function,
     pub node: NodeId,
     pub nodes: u32,
+    /// The name of the state in the paths of its fields.
+    pub owner: &'static str,
     pub from: Option<NodeId>,
     /// `None` for `start`.
     pub state: Option<&'a Snapshot>,
-    pub argument: &'a Snapshot,
+    pub argument: Argument<'a>,
     pub step: Step,
 }
 
@@ -69,36 +80,20 @@ pub(crate) struct Handled {
     pub step: Step,
 }
 
-/// What a property is about, indexed by node.
-pub(crate) struct Sight<'a> {
-    pub memories: &'a [Option<&'a Data>],
-    pub disks: &'a [Option<&'a Data>],
-}
-
-/// The fields are dropped in this order, and the runtime must come after its values.
 pub(crate) struct Interpreter {
-    memories: Shown,
-    disks: Shown,
-    host: Persistent<Object<'static>>,
     context: Context,
-
     step: Rc<RefCell<Step>>,
     polls_left: Rc<Cell<u32>>,
     has_promise: Rc<Cell<bool>>,
-    /// The settings and the number of nodes that the prelude has. `None` if it needs a new instance.
-    cluster: Option<(Arc<str>, u32)>,
+    /// The program and the number of nodes that the prelude has. `None` if it needs a new instance.
+    cluster: Option<(Program, u32)>,
     /// The number of calls of each function since then.
     calls: Vec<u64>,
-    /// The results of the properties for `memories`. A step that saves is checked again when its disk has synced.
-    results: Vec<Option<bool>>,
+    /// The last results of the properties, indexed by function.
+    known: Vec<Option<Known>>,
+    history: History,
     /// Whether its count of ticks is that of every new interpreter.
     is_new: bool,
-}
-
-#[derive(PartialEq)]
-struct Judged {
-    holds: bool,
-    reads_disks: bool,
 }
 
 /// Uses the interpreter that this thread has for a script.
@@ -119,7 +114,7 @@ pub(crate) fn with_interpreter<T>(
             }
         }
 
-        let (mut interpreter, _) = Interpreter::new(&script.file.source)?;
+        let (mut interpreter, _) = Interpreter::new(&script.file.source, &script.source)?;
         let result = work(&mut interpreter);
         interpreter.is_new = false;
         kept.truncate(KEPT_MAX - 1);
@@ -130,7 +125,7 @@ pub(crate) fn with_interpreter<T>(
 
 impl Interpreter {
     /// Loads a script. Also returns its description as JSON.
-    pub fn new(source: &str) -> Result<(Self, String), Mistake> {
+    pub fn new(source: &str, words: &Arc<Source>) -> Result<(Self, String), Mistake> {
         let broken = |error: rquickjs::Error| Mistake::new(format!("the interpreter cannot start: {error}"));
         let (step, polls_left, has_promise) = (Rc::default(), Rc::new(Cell::new(u32::MAX)), Rc::new(Cell::new(false)));
 
@@ -142,44 +137,41 @@ impl Interpreter {
         runtime.set_promise_hook(Some(Box::new(move |_, _, _, _| has.set(true))));
 
         let context = Context::custom::<Intrinsics>(&runtime).map_err(broken)?;
-        let host = context.with(|ctx| {
-            let host = evaluate(&ctx, "prelude", PRELUDE).and_then(|run| run.call((natives(&ctx, &step)?,)));
-            host.map(|host: Object| Persistent::save(&ctx, host)).map_err(|error| Mistake::caught(&ctx, error))
-        })?;
+        context.with(|ctx| run_prelude(&ctx, &step, words).map_err(|error| Mistake::caught(&ctx, error)))?;
 
-        let (memories, disks, calls, results) = Default::default();
-        let mut new = Interpreter {
-            memories,
-            disks,
-            results,
-            host,
-            context,
-            step,
-            polls_left,
-            has_promise,
-            cluster: None,
-            calls,
-            is_new: true,
-        };
-        let description = new.enter(|_, host| {
-            let code = if source.starts_with("#!") { source.replacen("#!", "//", 1) } else { source.to_owned() };
-            let script = evaluate(host.0.ctx(), FILE, &format!("{BEFORE}{code}{AFTER}"))?;
-            host.function("load")?.call((script, source))
+        let (cluster, calls, known, history) = Default::default();
+        let new = Interpreter { context, step, polls_left, has_promise, cluster, calls, known, history, is_new: true };
+        let description = new.enter(|shared| {
+            let script = compile(shared.ctx(), source)?;
+            shared.function("load")?.call((script, source))
         })?;
         Ok((new, description))
     }
 
+    /// Rejects a key or a function that silently replaces an earlier one.
+    pub fn check_repetitions(&self, code: &str, source: &Source) -> Result<(), Mistake> {
+        for Repetition { name, first, second, keys } in source.repetitions() {
+            // Only the parser knows whether these braces make an object, and only this key must not occur twice there.
+            const KEY: &str = "__proto__: null, ";
+            let marked = keys.map(|[one, other]| [&code[..one], KEY, &code[one..other], KEY, &code[other..]].concat());
+            let error = marked.map(|marked| self.enter(|shared| compile(shared.ctx(), &marked).map(drop)));
+            if error.is_none_or(|error| error.is_err_and(|error| error.message.contains("duplicate __proto__"))) {
+                let what = if keys.is_some() { "key" } else { "function" };
+                let why = format!(
+                    "found the {what} `{name}` again, expected it once: it replaces that of line {}",
+                    first.line
+                );
+                return Err(Mistake { stack: vec![second], ..Mistake::new(why) });
+            }
+        }
+        Ok(())
+    }
+
     /// Runs code of the script within the limits.
-    fn enter<T>(
-        &mut self,
-        work: impl for<'js> FnOnce(&mut Self, Tools<'_, 'js>) -> rquickjs::Result<T>,
-    ) -> Result<T, Mistake> {
+    fn enter<T>(&self, work: impl for<'js> FnOnce(&Shared<'js>) -> rquickjs::Result<T>) -> Result<T, Mistake> {
         // A used interpreter may poll at once. It must not allow more than a new one.
         self.polls_left.set(if self.is_new { POLLS_MAX + 1 } else { POLLS_MAX });
-        let result = self.context.clone().with(|ctx| {
-            let result = self.host.clone().restore(&ctx).and_then(|host| work(self, Tools(&host)));
-            result.map_err(|error| Mistake::caught(&ctx, error))
-        });
+        let result = self.context.with(|ctx| work(&Shared::of(&ctx)).map_err(|error| Mistake::caught(&ctx, error)));
 
         let mistake = match result {
             Err(mistake) if self.polls_left.get() == 0 => Mistake { kind: Kind::Loop, ..mistake },
@@ -190,16 +182,23 @@ impl Interpreter {
         Err(explained(mistake))
     }
 
-    /// Creates a new instance of the script, unless the present one has these settings and this number of nodes.
+    /// Creates a new instance of the script, unless the present one has this program and this number of nodes.
     fn prepare(&mut self, program: &Program, nodes: u32) -> Result<(), Mistake> {
-        if self.cluster.as_ref().is_some_and(|(settings, size)| *size == nodes && *settings == program.settings) {
+        if self
+            .cluster
+            .as_ref()
+            .is_some_and(|(known, size)| *size == nodes && Arc::ptr_eq(&known.usage, &program.usage))
+        {
             return Ok(());
         }
 
-        self.enter(|_, host| host.function("prepare")?.call::<_, ()>((nodes, &*program.settings)))?;
+        self.enter(|shared| {
+            shared.record.borrow_mut().begin_run(program.watched.as_deref().unwrap_or_default());
+            shared.function("prepare")?.call::<_, ()>((nodes, &*program.settings))
+        })?;
         let functions = program.script.description.places.len();
-        (self.calls, self.results) = (vec![0; functions], vec![None; functions]);
-        self.cluster = Some((program.settings.clone(), nodes));
+        (self.calls, self.known) = (vec![0; functions], (0..functions).map(|_| None).collect());
+        self.cluster = Some((program.clone(), nodes));
         Ok(())
     }
 
@@ -207,18 +206,36 @@ impl Interpreter {
     fn call<T: PartialEq>(
         &mut self,
         function: Function,
-        call: impl Fn(&mut Self, bool) -> Result<T, Mistake>,
+        is_repeated: fn(u64) -> bool,
+        call: impl Fn(&Self, bool) -> Result<T, Mistake>,
     ) -> Result<T, Mistake> {
-        // After a mistake, a global variable may have another value.
-        let cluster = self.cluster.take();
-        let result = call(self, false)?;
-
+        let result = call(self, false);
         self.calls[function.0] += 1;
-        if is_repeated(self.calls[function.0]) && call(self, true).ok().as_ref() != Some(&result) {
-            return Err(Mistake::new(HIDDEN_IN_CLOSURE));
-        }
-        self.cluster = cluster;
-        Ok(result)
+        let result = result.and_then(|result| {
+            let is_pure = !is_repeated(self.calls[function.0]) || call(self, true).ok().as_ref() == Some(&result);
+            if is_pure { Ok(result) } else { Err(Mistake::new(HIDDEN_IN_CLOSURE)) }
+        });
+
+        // After a mistake, a global variable may have another value.
+        self.cluster.take_if(|_| result.is_err());
+        result
+    }
+
+    /// Runs a function of the script, and passes on what it has used for the first time.
+    fn observe<T>(
+        &self,
+        (program, function): (&Program, Function),
+        work: impl for<'js> FnOnce(&Shared<'js>) -> rquickjs::Result<T>,
+    ) -> Result<T, Mistake> {
+        self.enter(|shared| {
+            shared.record.borrow_mut().begin_call(function);
+            let result = work(shared);
+            let news = &mut shared.record.borrow_mut().news;
+            if !news.is_empty() {
+                program.usage.lock().unwrap_or_else(PoisonError::into_inner).extend(news.drain(..));
+            }
+            result
+        })
     }
 
     /// Makes the next call forget all earlier ones.
@@ -228,66 +245,118 @@ impl Interpreter {
 
     pub fn handle(&mut self, program: &Program, call: &Call) -> Result<Handled, Mistake> {
         self.prepare(program, call.nodes)?;
-        let result = self.call(call.function, |this, is_repeat| {
-            this.step.replace(call.step.clone());
-            let state = this.enter(|_, host| {
-                let state = call.state.map(|state| restore(host, state)).transpose()?;
-                let (node, from) = (call.node.index(), call.from.map(NodeId::index));
-                let arguments = (call.function.0, is_repeat, node, from, state, restore(host, call.argument)?);
-                let like = call.state.map_or(&Data::Undefined, |state| &state.data);
-                copy(host, host.function("handle")?.call(arguments)?, like, "node")
-            });
+        let result = self.call(
+            call.function,
+            if call.state.is_some() { is_repeated } else { is_start_repeated },
+            |this, is_repeat| {
+                this.step.replace(call.step.clone());
+                let state = this.observe((program, call.function), |shared| {
+                    let (owner, (name, argument)) = (shared.root(call.owner), call.argument);
+                    let state = call.state.map(|state| restore(shared, state, owner)).transpose()?;
+                    let (node, from) = (call.node.index(), call.from.map(NodeId::index));
+                    let argument = restore(shared, argument, shared.root(name))?;
+                    let state =
+                        shared.function("handle")?.call((call.function.0, is_repeat, node, from, state, argument))?;
+                    copy(shared, state, call.state.map_or(&Data::Undefined, |state| &state.data), ("node", owner))
+                });
 
-            let step = this.step.take();
-            Ok(Handled { state: if step.needs_choice.is_some() { Snapshot::default() } else { state? }, step })
-        });
+                let step = this.step.take();
+                let state = state.map_err(|mistake| Mistake { may_know_time: step.has_read_clock, ..mistake });
+                Ok(Handled { state: if step.needs_choice.is_some() { Snapshot::default() } else { state? }, step })
+            },
+        );
         result.map_err(|mistake| with_advice(mistake, HIDDEN_IN_GLOBAL))
     }
 
     /// Evaluates a property.
-    pub fn holds(&mut self, program: &Program, function: Function, sight: &Sight) -> Result<bool, Mistake> {
-        self.prepare(program, sight.memories.len() as u32)?;
-        if !self.memories.shows(sight.memories) {
-            self.results.fill(None);
-        }
-        if let Some(holds) = self.results[function.0] {
-            return Ok(holds);
+    pub fn holds(&mut self, program: &Program, function: Function, nodes: &Nodes<Scripted>) -> Result<bool, Mistake> {
+        self.prepare(program, nodes.ids().count() as u32)?;
+        let history = self.history.update(nodes.history());
+        if let Some(known) = self.known[function.0].as_ref().filter(|known| known.holds_for(nodes, &history)) {
+            return Ok(known.holds);
         }
 
-        // Most properties never look at a disk, so the prelude first tries without them.
-        let result = self.call(function, |this, is_repeat| {
-            this.enter(|this, host| {
-                let memories = this.memories.show(host, sight.memories)?;
-                let ask = |disks| host.function("holds")?.call((function.0, is_repeat, memories.clone(), disks));
-                match ask(None)? {
-                    Some(holds) => Ok(Judged { holds, reads_disks: false }),
-                    None => {
-                        let holds = ask(Some(this.disks.show(host, sight.disks)?))? == Some(true);
-                        Ok(Judged { holds, reads_disks: true })
-                    }
-                }
+        let (sight, reads) = (Sight::of(nodes, history), Cell::default());
+        let result = self.call(function, is_repeated, |this, is_repeat| {
+            this.observe((program, function), |shared| {
+                let holds = ask(shared, &sight, (function, is_repeat), None);
+                reads.set(shared.reads.take());
+                holds
             })
         });
-
-        let Judged { holds, reads_disks } = result.map_err(|mistake| with_advice(mistake, ONLY_READS))?;
-        self.results[function.0] = (!reads_disks).then_some(holds);
+        let holds = result.map_err(|mistake| with_advice(mistake, ONLY_READS))?;
+        self.known[function.0] = Some(Known { holds, sight, reads: reads.take() });
         Ok(holds)
     }
 
+    /// Evaluates a property once more, and returns what it reads.
+    pub fn explain(
+        &mut self,
+        program: &Program,
+        function: Function,
+        nodes: &Nodes<Scripted>,
+    ) -> Result<Vec<Reading<Scripted>>, Mistake> {
+        self.prepare(program, nodes.ids().count() as u32)?;
+        let sight = Sight::of(nodes, self.history.update(nodes.history()));
+        self.enter(|shared| {
+            let given = Object::new(shared.ctx().clone())?;
+            shared.is_explaining.set(true);
+            let result = ask(shared, &sight, (function, true), Some(given.clone()));
+            shared.is_explaining.set(false);
+            result.and_then(|_| readings(&sight, &given))
+        })
+    }
+
     /// Evaluates the state constraint.
-    pub fn is_within(&mut self, program: &Program, function: Function, state: &Data) -> Result<bool, Mistake> {
+    pub fn is_within(&mut self, program: &Program, function: Function, node: &Scripted) -> Result<bool, Mistake> {
         let nodes = self.cluster.as_ref().map_or(program.script.description.nodes, |(_, nodes)| *nodes);
         self.prepare(program, nodes)?;
-        let result = self.call(function, |this, is_repeat| {
-            this.enter(|_, host| host.function("isWithin")?.call((function.0, is_repeat, frozen(host, state, None)?)))
+        let result = self.call(function, is_repeated, |this, is_repeat| {
+            this.observe((program, function), |shared| {
+                let state = frozen(shared, node.data(), shared.root(node.owner()))?;
+                shared.function("isWithin")?.call((function.0, is_repeat, state))
+            })
         });
         result.map_err(|mistake| with_advice(mistake, ONLY_READS))
     }
 }
 
+fn run_prelude(ctx: &Ctx, step: &Rc<RefCell<Step>>, source: &Arc<Source>) -> rquickjs::Result<()> {
+    assert!(ctx.store_userdata(Shared::new(ctx, source.clone())?).is_ok(), "nobody uses a new interpreter");
+    let words = Vec::from_iter(source.names());
+    let host = evaluate(ctx, "prelude", PRELUDE)?.call((natives(ctx, step)?, words))?;
+    Shared::of(ctx).host.get_or_init(|| host);
+    Ok(())
+}
+
+/// Calls a property. `given` receives the values that it gets.
+fn ask<'js>(
+    shared: &Shared<'js>,
+    sight: &Rc<Sight>,
+    (function, is_repeat): (Function, bool),
+    given: Option<Object<'js>>,
+) -> rquickjs::Result<bool> {
+    shared.reads.take();
+    shared.sight.replace(Some(sight.clone()));
+    let holds = shared.function("holds")?.call((function.0, is_repeat, sight.show_memories(shared)?, given));
+    shared.sight.take();
+    holds
+}
+
+/// Returns a function that runs the top of a script.
+fn compile<'js>(ctx: &Ctx<'js>, source: &str) -> rquickjs::Result<rquickjs::Function<'js>> {
+    let code = if source.starts_with("#!") { source.replacen("#!", "//", 1) } else { source.to_owned() };
+    evaluate(ctx, FILE, &format!("{BEFORE}{code}{AFTER}"))
+}
+
 /// Returns whether the call of a function with this number is repeated. A closure usually shows its state early.
 fn is_repeated(number: u64) -> bool {
     number.is_power_of_two() || number.is_multiple_of(64)
+}
+
+/// `start` builds a whole state, so it is repeated less often. Its second call sees what the first has left behind.
+fn is_start_repeated(number: u64) -> bool {
+    number % 64 == 2
 }
 
 fn evaluate<'js>(ctx: &Ctx<'js>, file: &str, code: &str) -> rquickjs::Result<rquickjs::Function<'js>> {

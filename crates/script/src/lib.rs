@@ -1,29 +1,38 @@
 //! Runs a protocol that is written in JavaScript as an [`Actor`](splitbrain_simple::Actor). `docs/scripts.md` describes
 //! the language.
 //!
-//! A step is a pure function. The state of a node lives in Rust, where it can be compared, hashed and saved. Each
-//! handler gets a copy, and returns a new state and a list of effects. The interpreter keeps nothing between steps, so
-//! each thread has its own.
+//! A step is a pure function. The state of a node lives in Rust, where it can be compared, hashed and saved. A handler
+//! gets a view of it, which brings a part into the interpreter only when the script touches it. The views also tell
+//! which fields are read and written. The interpreter keeps nothing between steps, so each thread has its own.
 //!
 //! | module | job |
 //! |---|---|
-//! | `script` | checks a script once, and describes it as a cluster and a scenario |
+//! | `script`, `source` | check a script once, and describe it as a cluster and a scenario |
 //! | `actor` | turns the handlers of an actor into steps, and their effects into calls of its context |
-//! | `interpreter` | runs steps and properties within limits, and looks for hidden state |
-//! | `natives` | the functions of Rust that a script can reach |
-//! | `data`, `copy`, `restore`, `shown` | values, and their way out of the interpreter and into it |
+//! | `interpreter` | runs functions within limits, and looks for hidden state |
+//! | `properties`, `evidence` | evaluate a property if something that it reads has changed, and show what that is |
+//! | `natives`, `shared`, `sys` | the functions of Rust that a script can reach, and what they share |
+//! | `data`, `view`, `restore`, `copy` | values, and their way into the interpreter and out of it |
+//! | `record`, `review` | what runs have used of a script, and what that says about a pass |
 //! | `mistake` | errors with their places |
 //! | `prelude/` | the JavaScript that runs before a script: its sandbox, `protocol` and `cx` |
 
 mod actor;
 mod copy;
 mod data;
+mod evidence;
 mod interpreter;
 mod mistake;
 mod natives;
+mod properties;
+mod record;
 mod restore;
+mod review;
 mod script;
-mod shown;
+mod shared;
+mod source;
+mod sys;
+mod view;
 
 use splitbrain_registry::Entry;
 

@@ -1,7 +1,8 @@
 //! The mistakes of a script, with their places.
 
-use rquickjs::{Coerced, Ctx, Object, Value};
+use rquickjs::{Coerced, Ctx, Exception, Object, Value};
 use serde::Deserialize;
+use splitbrain_core::node::actor::Site;
 use splitbrain_scenario::design::ScriptFile;
 use splitbrain_scenario::{Problem, ScenarioError};
 
@@ -27,6 +28,8 @@ pub(crate) struct Mistake {
     pub message: String,
     /// The places of the script's calls, the innermost first. Empty if no code of the script was running.
     pub stack: Vec<Place>,
+    /// Whether the call may have read the clock before.
+    pub may_know_time: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,7 +66,7 @@ impl Kind {
 
 impl Mistake {
     pub fn new(message: impl Into<String>) -> Self {
-        Mistake { kind: Kind::Other, message: message.into(), stack: Vec::new() }
+        Mistake { kind: Kind::Other, message: message.into(), stack: Vec::new(), may_know_time: true }
     }
 
     /// Takes the exception that has caused an error.
@@ -90,7 +93,7 @@ impl Mistake {
         let kind = Kind::of(&name, &message);
         let stack = given_place(error).into_iter().chain(places_in(&stack)).collect();
         let message = if name == "Error" && !message.is_empty() { message } else { format!("{name}: {message}") };
-        Mistake { kind, message, stack }.shortened()
+        Mistake { kind, stack, ..Mistake::new(message) }.shortened()
     }
 
     fn shortened(mut self) -> Self {
@@ -158,6 +161,12 @@ fn given_place(error: &Object) -> Option<Place> {
         line: place.get::<_, usize>("line").ok()?.max(1),
         column: place.get::<_, usize>("column").ok()?.max(1),
     })
+}
+
+/// Returns the place at which the script is now, unless more than so many calls of other code lie in between.
+pub(crate) fn site_of_caller(ctx: &Ctx, calls_between: usize) -> Option<Site> {
+    let stack = Exception::from_message(ctx.clone(), "").map_err(|_| ctx.catch()).ok()?.stack()?;
+    stack.lines().take(calls_between + 1).flat_map(places_in).next().map(|Place { line, column }| (line, column))
 }
 
 /// Iterates over the places of the script in a stack, whose lines end like `(script:3:14)`.

@@ -2,15 +2,23 @@
 //!
 //! The prelude has checked their arguments. They hold no value of the interpreter, which would keep it alive.
 
-use crate::copy::{Tools, copy};
+use crate::copy::{copy, copy_key};
 use crate::data::{Data, Snapshot};
-use crate::restore::restore;
+use crate::restore::{restore, whole};
+use crate::shared::Shared;
+use crate::source::Word;
+use crate::sys::end_all_chains_in;
+use crate::view::View;
 use rquickjs::function::Func;
-use rquickjs::{Coerced, Ctx, Exception, Object, Result, Value};
+use rquickjs::{Array, Class, Coerced, Ctx, Exception, Object, Result, Value};
+use splitbrain_core::interned::intern;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, Span, mix};
-use splitbrain_core::spec::names::{nearest, unknown};
+use splitbrain_core::spec::names::unknown;
 use std::cell::RefCell;
 use std::rc::Rc;
+
+/// The name of what is on a disk, in errors and in the paths of its fields.
+pub(crate) const SAVED: &str = "saved";
 
 const EFFECTS_MAX: usize = 10_000;
 /// A step runs again for each choice.
@@ -22,7 +30,7 @@ const NANOS_PER_MILLISECOND: f64 = 1e6;
 pub(crate) enum Effect {
     Send {
         to: Vec<NodeId>,
-        name: Rc<str>,
+        name: &'static str,
         content: Snapshot,
     },
     SetTimer {
@@ -109,20 +117,20 @@ pub(crate) fn natives<'js>(ctx: &Ctx<'js>, step: &Rc<RefCell<Step>>) -> Result<O
     add_effects(&native, step)?;
     add_replies(&native, step)?;
     add_inputs(&native, step)?;
-    native.set("math", math(ctx)?)?;
+    add_views(&native)?;
+    add_sight(&native)?;
 
-    let clone =
-        |tools: Object<'js>, value| restore(Tools(&tools), &copy(Tools(&tools), value, &Data::Undefined, "value")?);
+    let clone = |ctx: Ctx<'js>, value| {
+        let shared = Shared::of(&ctx);
+        let owner = shared.root("clone");
+        restore(&shared, &copy(&shared, value, &Data::Undefined, ("value", owner))?, owner)
+    };
     native.set("clone", Func::from(clone))?;
 
     let unknown = |what: String, name: Coerced<String>, allowed: Vec<String>| {
         unknown(&what, &name, &Vec::from_iter(allowed.iter().map(String::as_str)))
     };
     native.set("unknown", Func::from(unknown))?;
-    let nearest = |name: String, known: Vec<String>| {
-        nearest(&name, &Vec::from_iter(known.iter().map(String::as_str))).map(str::to_owned)
-    };
-    native.set("nearest", Func::from(nearest))?;
     Ok(native)
 }
 
@@ -134,9 +142,10 @@ fn adder(step: &Rc<RefCell<Step>>) -> impl Fn(&Ctx, Effect) -> Result<()> + use<
 
 fn add_effects<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()> {
     let add = adder(step);
-    let send = move |tools: Object<'js>, to: Vec<u32>, name: String, content: Value<'js>| {
-        let content = copy(Tools(&tools), content, &Data::Undefined, "message")?;
-        add(tools.ctx(), Effect::Send { to: to.into_iter().map(NodeId::new).collect(), name: name.into(), content })
+    let send = move |ctx: Ctx<'js>, to: Vec<u32>, name: String, content: Value<'js>| {
+        let shared = Shared::of(&ctx);
+        let content = copy(&shared, content, &Data::Undefined, ("message", shared.root(&name)))?;
+        add(&ctx, Effect::Send { to: to.into_iter().map(NodeId::new).collect(), name: intern(&name), content })
     };
     native.set("send", Func::from(send))?;
 
@@ -153,12 +162,13 @@ fn add_effects<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()
     native.set("log", Func::from(move |ctx: Ctx<'js>, text| add(&ctx, Effect::Log(text))))?;
 
     let step = step.clone();
-    let save = move |tools: Object<'js>, value: Value<'js>| {
+    let save = move |ctx: Ctx<'js>, value: Value<'js>| {
+        let shared = Shared::of(&ctx);
         // A getter in the value may use the step.
         let like = step.borrow().saved.as_ref().map(|saved| saved.data.clone()).unwrap_or_default();
-        let saved = copy(Tools(&tools), value, &like, "saved")?;
+        let saved = copy(&shared, value, &like, (SAVED, shared.root(SAVED)))?;
         step.borrow_mut().saved = Some(saved.clone());
-        step.borrow_mut().add(tools.ctx(), Effect::Save(saved))
+        step.borrow_mut().add(&ctx, Effect::Save(saved))
     };
     native.set("save", Func::from(save))
 }
@@ -178,9 +188,10 @@ fn add_replies<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()
     )?;
 
     let add = adder(step);
-    let answer = move |tools: Object<'js>, id, result: Value<'js>| {
-        let result = copy(Tools(&tools), result, &Data::Undefined, "result")?.data;
-        add(tools.ctx(), Effect::Answer { request: parsed(tools.ctx(), id)?, result })
+    let answer = move |ctx: Ctx<'js>, id, result: Value<'js>| {
+        let shared = Shared::of(&ctx);
+        let result = copy(&shared, result, &Data::Undefined, ("result", shared.root("result")))?.data;
+        add(&ctx, Effect::Answer { request: parsed(&ctx, id)?, result })
     };
     native.set("answer", Func::from(answer))?;
 
@@ -197,7 +208,10 @@ fn add_replies<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()
 
 fn add_inputs<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()> {
     let own = step.clone();
-    let saved = move |tools: Object<'js>| restore(Tools(&tools), &own.borrow().saved.clone().unwrap_or_default());
+    let saved = move |ctx: Ctx<'js>| {
+        let shared = Shared::of(&ctx);
+        restore(&shared, &own.borrow().saved.clone().unwrap_or_default(), shared.root(SAVED))
+    };
     native.set("saved", Func::from(saved))?;
 
     let own = step.clone();
@@ -213,18 +227,64 @@ fn add_inputs<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()>
     native.set("random", Func::from(move |ctx: Ctx<'js>| own.borrow_mut().random(&ctx)))
 }
 
-/// The functions of `Math` whose last bits would otherwise depend on the C library.
-fn math<'js>(ctx: &Ctx<'js>) -> Result<Object<'js>> {
-    macro_rules! by_name {
-        ($($name:ident)*) => { [$((stringify!($name), libm::$name as fn(f64) -> f64)),*] };
-    }
+/// Adds what `prelude/views.js` needs. A key that no long collection can have is never found, and cannot be set.
+fn add_views<'js>(native: &Object<'js>) -> Result<()> {
+    type Of<'js> = Class<'js, View<'js>>;
+    let find = |view: &Of, key: Value<'js>| {
+        let is_explaining = Shared::of(key.ctx()).is_explaining.get();
+        let (key, mut view) = (copy_key(key)?, view.borrow_mut());
+        view.read.extend(is_explaining.then(|| key.clone()));
+        view.find(&key)
+    };
 
-    let math = Object::new(ctx.clone())?;
-    for (name, function) in
-        by_name!(acos acosh asin asinh atan atanh cbrt cos cosh exp expm1 log log10 log1p log2 sin sinh tan tanh)
-    {
-        math.set(name, Func::from(move |x: Coerced<f64>| function(x.0)))?;
-    }
-    math.set("atan2", Func::from(|y: Coerced<f64>, x: Coerced<f64>| libm::atan2(y.0, x.0)))?;
-    Ok(math)
+    native.set("size", Func::from(|view: Of<'js>| view.borrow().len()))?;
+    native.set("has", Func::from(move |view: Of<'js>, key: Value<'js>| find(&view, key).is_some()))?;
+    let get = move |ctx: Ctx<'js>, view: Of<'js>, key: Value<'js>| {
+        find(&view, key).map(|place| view.borrow_mut().value_at(place, None, &Shared::of(&ctx))).transpose()
+    };
+    native.set("get", Func::from(get))?;
+    let set = |view: Of<'js>, key: Value<'js>, value: Value<'js>| {
+        copy_key(key).map(|key| view.borrow_mut().set(&key, value)).transpose().map(|is_new| is_new.is_some())
+    };
+    native.set("set", Func::from(set))?;
+    let remove = |ctx: Ctx<'js>, view: Of<'js>, key: Value<'js>| {
+        copy_key(key).map_or(Ok(false), |key| view.borrow_mut().remove(&ctx, &key))
+    };
+    native.set("remove", Func::from(remove))?;
+    native.set("whole", Func::from(|ctx: Ctx<'js>, view: Of<'js>| whole(&Shared::of(&ctx), &mut view.borrow_mut())))?;
+
+    let as_view = |value: &Value<'js>| value.as_object()?.as_class::<View>().cloned();
+    native.set("isView", Func::from(move |value: Value<'js>| as_view(&value).is_some()))?;
+    let keys = move |ctx: Ctx<'js>, value: Value<'js>| -> Result<Option<Array<'js>>> {
+        let Some(view) = as_view(&value) else { return Ok(None) };
+        let keys = Array::new(ctx.clone())?;
+        for (index, key) in view.borrow_mut().list(&Shared::of(&ctx)).enumerate() {
+            keys.set(index, key)?;
+        }
+        Ok(Some(keys))
+    };
+    native.set("keys", Func::from(keys))?;
+
+    let missed = |ctx: Ctx<'js>, owner: String, word: u32| {
+        let shared = Shared::of(&ctx);
+        shared.note_read(shared.root(&owner), Word(word), false);
+    };
+    native.set("missed", Func::from(missed))?;
+    let end_chains = |ctx: Ctx<'js>, last: Object<'js>| end_all_chains_in(&Shared::of(&ctx).plain, &last);
+    native.set("endAllChainsIn", Func::from(end_chains))
+}
+
+/// Adds what a property gets only if it asks for it.
+fn add_sight<'js>(native: &Object<'js>) -> Result<()> {
+    let sight = |shared: &Shared| shared.sight.borrow().clone();
+    let disks = move |ctx: Ctx<'js>| {
+        let shared = Shared::of(&ctx);
+        sight(&shared).map(|sight| sight.show_disks(&shared)).transpose()
+    };
+    native.set("disks", Func::from(disks))?;
+    let history = move |ctx: Ctx<'js>| {
+        let shared = Shared::of(&ctx);
+        sight(&shared).map(|sight| sight.show_history(&shared)).transpose()
+    };
+    native.set("history", Func::from(history))
 }

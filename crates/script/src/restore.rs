@@ -1,133 +1,164 @@
-//! Brings a value back into the interpreter.
+//! Brings a value into the interpreter. Objects and long collections become views, and short ones are copied at once.
 
-use crate::copy::Tools;
-use crate::data::{Alias, Data, Snapshot};
-use rquickjs::object::Property;
-use rquickjs::{Array, Ctx, Function, Object, Result, Value};
+use crate::data::{Aliases, Collection, Data, Kind, Slot, Snapshot};
+use crate::evidence::ENTRIES_MAX;
+use crate::record::Owner;
+use crate::shared::Shared;
+use crate::source::Word;
+use crate::view::View;
+use rquickjs::{Array, Class, Ctx, Result, Value};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// An array, a set or a map with more values gets a view. The methods of a copy are several times as fast.
+const SHORT: usize = 100;
+
+/// What a script may do with a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Access {
+    Read,
+    Write,
+}
 
 /// Returns a new value that a handler may change.
-pub(crate) fn restore<'js>(tools: Tools<'_, 'js>, snapshot: &Snapshot) -> Result<Value<'js>> {
-    let mut restorer = Restorer { tools, aliases: &snapshot.aliases, objects: Vec::new() };
-    restorer.value(&snapshot.data)
+pub(crate) fn restore<'js>(shared: &Shared<'js>, snapshot: &Snapshot, owner: Owner) -> Result<Value<'js>> {
+    Restorer::new(shared, Access::Write).value(&snapshot.data, &|| owner, snapshot.aliases.as_deref())
+}
+
+/// Returns a value that nobody can change. An object that it has twice becomes two.
+pub(crate) fn frozen<'js>(shared: &Shared<'js>, data: &Data, owner: Owner) -> Result<Value<'js>> {
+    Restorer::new(shared, Access::Read).value(data, &|| owner, None)
+}
+
+/// Returns the value in a field of an owner.
+pub(crate) fn restore_part<'js>(
+    shared: &Shared<'js>,
+    data: &Data,
+    (owner, field): (Owner, Option<Word>),
+    access: Access,
+) -> Result<Value<'js>> {
+    Restorer::new(shared, access).value(data, &|| shared.part(owner, field), None)
+}
+
+/// Returns all that the view of a long collection has now, as an ordinary one.
+pub(crate) fn whole<'js>(shared: &Shared<'js>, view: &mut View<'js>) -> Result<Value<'js>> {
+    let (kind, items) = (view.source.kind, Array::new(shared.ctx().clone())?);
+    for (index, place) in view.places().into_iter().enumerate() {
+        if kind == Kind::Array && view.source.values.get(place) == Some(&Data::Hole) && !view.held.contains_key(&place)
+        {
+            continue;
+        }
+        let key = || restore_part(shared, view.key_at(place), (view.owner, None), view.access);
+        let key = (kind != Kind::Array).then(key).transpose()?;
+        items.set(index, item(kind, key, view.value_at(place, None, shared)?)?)?;
+    }
+    Restorer::new(shared, view.access).ordinary(kind, items, view.len())
 }
 
 struct Restorer<'a, 'js> {
-    tools: Tools<'a, 'js>,
-    /// Those that are still to come.
-    aliases: &'a [Alias],
-    /// The objects by their numbers, once they are complete.
-    objects: Vec<Option<Value<'js>>>,
+    shared: &'a Shared<'js>,
+    access: Access,
+    /// The objects that occur at several places, by their numbers.
+    objects: BTreeMap<u32, Value<'js>>,
 }
 
-impl<'js> Restorer<'_, 'js> {
-    fn value(&mut self, data: &Data) -> Result<Value<'js>> {
-        let tools = self.tools;
-        if let Some(value) = primitive(tools.0.ctx(), data)? {
-            return Ok(value);
-        }
-        if self.aliases.is_empty() {
-            return collection(tools, data, &mut |_, part| self.value(part));
+impl<'a, 'js> Restorer<'a, 'js> {
+    fn new(shared: &'a Shared<'js>, access: Access) -> Self {
+        Restorer { shared, access, objects: BTreeMap::new() }
+    }
+
+    fn value(&mut self, data: &Data, owner: &dyn Fn() -> Owner, aliases: Option<&Aliases>) -> Result<Value<'js>> {
+        let Data::Collection(collection) = data else { return primitive(self.shared.ctx(), data) };
+        let number = aliases.and_then(|aliases| aliases.object);
+        if let Some(value) = number.and_then(|number| self.objects.get(&number)) {
+            return Ok(value.clone());
         }
 
-        let number = self.objects.len();
-        self.objects.push(None);
-        if let Some(alias) = self.aliases.first().filter(|alias| alias.number as usize == number) {
-            self.aliases = &self.aliases[1..];
-            return Ok(self.objects[alias.first as usize].clone().expect("an alias follows its object"));
-        }
-        let value = collection(tools, data, &mut |_, part| self.value(part))?;
-        self.objects[number] = Some(value.clone());
+        // A view cannot keep a key that is an object. Only a view tells the evidence which entries were read.
+        let needs_copy = aliases.is_some_and(|aliases| aliases.parts.iter().any(|(slot, _)| !slot.is_value));
+        let is_long = match self.shared.is_explaining.get() {
+            true => collection.values.len() > ENTRIES_MAX,
+            false => data.totals().size > SHORT,
+        };
+        let value = if collection.kind == Kind::Object || is_long && !needs_copy {
+            self.view(collection, owner(), aliases)?
+        } else {
+            self.copy(collection, owner(), aliases)?
+        };
+        self.objects.extend(number.map(|number| (number, value.clone())));
         Ok(value)
     }
-}
 
-/// A value, and its frozen form in the interpreter.
-pub(crate) struct Frozen<'d, 'js> {
-    pub data: &'d Data,
-    pub value: Value<'js>,
-}
+    fn view(&mut self, source: &Rc<Collection>, owner: Owner, aliases: Option<&Aliases>) -> Result<Value<'js>> {
+        let (shared, mut view) = (self.shared, View::new(source.clone(), owner, self.access));
 
-/// Returns a value that nobody can change. It shares its unchanged parts with an earlier one.
-pub(crate) fn frozen<'js>(tools: Tools<'_, 'js>, data: &Data, earlier: Option<Frozen<'_, 'js>>) -> Result<Value<'js>> {
-    Freezer { tools, freeze: tools.function("freeze")? }.value(data, earlier)
-}
-
-struct Freezer<'a, 'js> {
-    tools: Tools<'a, 'js>,
-    freeze: Function<'js>,
-}
-
-impl<'js> Freezer<'_, 'js> {
-    fn value(&self, data: &Data, earlier: Option<Frozen<'_, 'js>>) -> Result<Value<'js>> {
-        if let Some(earlier) = earlier.as_ref().filter(|earlier| earlier.data.is(data)) {
-            return Ok(earlier.value.clone());
+        // The next copy finds an alias again only if the script has got both of its ends.
+        for (Slot { place, .. }, aliases) in aliases.iter().flat_map(|aliases| &aliases.parts) {
+            let place = *place as usize;
+            let field = (source.kind == Kind::Object).then(|| shared.word(&source.keys.items[place])).flatten();
+            view.held.insert(place, self.value(&source.values[place], &|| shared.part(owner, field), Some(aliases))?);
         }
 
-        let value = collection(self.tools, data, &mut |place, part| match primitive(self.tools.0.ctx(), part)? {
-            Some(value) => Ok(value),
-            None => self.value(part, earlier.as_ref().map(|earlier| earlier.part(place)).transpose()?.flatten()),
-        })?;
-        self.freeze.call((value,))
+        let view = Class::instance_proto(view, shared.plain.clone())?.into_value();
+        match source.kind {
+            Kind::Object => Ok(view),
+            Kind::Array => shared.function("longArray")?.call((view, source.values.len(), shared.is_explaining.get())),
+            Kind::Set => shared.function("longSet")?.call((view,)),
+            Kind::Map => shared.function("longMap")?.call((view,)),
+        }
+    }
+
+    fn copy(&mut self, source: &Collection, owner: Owner, aliases: Option<&Aliases>) -> Result<Value<'js>> {
+        let (shared, items) = (self.shared, Array::new(self.shared.ctx().clone())?);
+        for (place, value) in source.values.iter().enumerate().filter(|(_, value)| **value != Data::Hole) {
+            let mut part = |data, is_value| {
+                let aliases = aliases.and_then(|aliases| aliases.at(Slot { place: place as u32, is_value }));
+                self.value(data, &|| shared.part(owner, None), aliases)
+            };
+            let key = source.keys.items.get(place).map(|key| part(key, false)).transpose()?;
+            items.set(place, item(source.kind, key, part(value, true)?)?)?;
+        }
+        self.ordinary(source.kind, items, source.values.len())
+    }
+
+    /// Makes an ordinary collection of its items.
+    fn ordinary(&self, kind: Kind, items: Array<'js>, length: usize) -> Result<Value<'js>> {
+        let value = match kind {
+            Kind::Set => self.shared.function("toSet")?.call((items,))?,
+            Kind::Map => self.shared.function("toMap")?.call((items,))?,
+            Kind::Array | Kind::Object => {
+                // It may end with holes.
+                if items.len() < length {
+                    items.as_object().set("length", length)?;
+                }
+                items.into_value()
+            }
+        };
+        if self.access == Access::Read { self.shared.function("freeze")?.call((value,)) } else { Ok(value) }
     }
 }
 
-impl<'d, 'js> Frozen<'d, 'js> {
-    fn part(&self, place: usize) -> Result<Option<Self>> {
-        Ok(match (self.data, self.value.as_object()) {
-            (Data::Object(fields), Some(object)) if place < fields.len() => {
-                Some(Frozen { data: &fields[place].value, value: object.get(&*fields[place].name)? })
-            }
-            (Data::Array(items), Some(array)) if place < items.len() => {
-                Some(Frozen { data: &items[place], value: array.get(place as u32)? })
-            }
-            _ => None,
-        })
+/// Returns an entry as the constructor of its collection takes it.
+fn item<'js>(kind: Kind, key: Option<Value<'js>>, value: Value<'js>) -> Result<Value<'js>> {
+    let Some(key) = key else { return Ok(value) };
+    if kind == Kind::Set {
+        return Ok(key);
     }
+    let pair = Array::new(key.ctx().clone())?;
+    pair.set(0, key)?;
+    pair.set(1, value)?;
+    Ok(pair.into_value())
 }
 
-/// Returns `None` for a collection.
-fn primitive<'js>(ctx: &Ctx<'js>, data: &Data) -> Result<Option<Value<'js>>> {
-    Ok(Some(match data {
+fn primitive<'js>(ctx: &Ctx<'js>, data: &Data) -> Result<Value<'js>> {
+    Ok(match data {
         Data::Undefined | Data::Hole => Value::new_undefined(ctx.clone()),
         Data::Null => Value::new_null(ctx.clone()),
         Data::Bool(value) => Value::new_bool(ctx.clone(), *value),
         // As an integer, -0 would lose its sign.
         Data::Number(bits) if *bits == (-0.0_f64).to_bits() => Value::new_float(ctx.clone(), -0.0),
         Data::Number(bits) => Value::new_number(ctx.clone(), f64::from_bits(*bits)),
-        Data::Text(text) => rquickjs::String::from_str(ctx.clone(), text)?.into_value(),
-        Data::Array(_) | Data::Object(_) | Data::Set(_) | Data::Map(_) => return Ok(None),
-    }))
-}
-
-/// Makes the part at a place of a collection.
-type Part<'p, 'js> = &'p mut dyn FnMut(usize, &Data) -> Result<Value<'js>>;
-
-fn collection<'js>(tools: Tools<'_, 'js>, data: &Data, part: Part<'_, 'js>) -> Result<Value<'js>> {
-    let ctx = tools.0.ctx();
-    match data {
-        Data::Object(fields) => {
-            let object = Object::new(ctx.clone())?;
-            for (place, field) in fields.iter().enumerate() {
-                // An assignment would treat `__proto__` and `constructor` specially.
-                let property = Property::from(part(place, &field.value)?).writable().enumerable().configurable();
-                object.prop(&*field.name, property)?;
-            }
-            Ok(object.into_value())
-        }
-        Data::Array(items) => array(ctx, items, part),
-        Data::Set(items) => tools.function("toSet")?.call((array(ctx, items, part)?,)),
-        Data::Map(entries) => tools.function("toMap")?.call((array(ctx, entries, part)?,)),
-        other => Ok(primitive(ctx, other)?.expect("it is no collection")),
-    }
-}
-
-fn array<'js>(ctx: &Ctx<'js>, items: &[Data], part: Part<'_, 'js>) -> Result<Value<'js>> {
-    let array = Array::new(ctx.clone())?;
-    for (place, item) in items.iter().enumerate().filter(|(_, item)| **item != Data::Hole) {
-        array.set(place, part(place, item)?)?;
-    }
-    if items.last() == Some(&Data::Hole) {
-        array.as_object().set("length", items.len())?;
-    }
-    Ok(array.into_value())
+        Data::Text(text) => rquickjs::String::from_str(ctx.clone(), &text.text)?.into_value(),
+        Data::Collection(_) => unreachable!("it is no collection"),
+    })
 }

@@ -1,19 +1,21 @@
 //! Checks a script, and describes it as a cluster of actors and as a scenario.
 
 use crate::actor::Scripted;
-use crate::interpreter::{Interpreter, Sight, with_interpreter};
+use crate::interpreter::{Interpreter, with_interpreter};
 use crate::mistake::{Mistake, Place};
+use crate::properties::HISTORY;
+use crate::source::{Source, Word};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use splitbrain_core::interned::intern;
-use splitbrain_core::node::actor::{Assumptions, PropertyKind};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::node::actor::{Assumptions, PropertyKind, Usage, Watch};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
 use splitbrain_scenario::swarm::merge;
 use splitbrain_scenario::{ScenarioError, with_usual_keys};
-use splitbrain_simple::{Cluster, Nodes, Written};
-use std::collections::BTreeMap;
+use splitbrain_simple::{Cluster, LEADING_ROLES, Nodes, Written};
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -23,7 +25,11 @@ const KNOWN_MAX: usize = 32;
 /// A script without a mistake that its definition would show.
 pub(crate) struct Script {
     pub file: ScriptFile,
+    pub source: Arc<Source>,
     pub description: Description,
+    /// The patterns of the facts at which a search aims.
+    facts: Arc<[String]>,
+    has_leaders: bool,
 }
 
 /// A script with the settings of a scenario.
@@ -32,6 +38,10 @@ pub(crate) struct Program {
     pub script: Arc<Script>,
     /// An object in JSON.
     pub settings: Arc<str>,
+    /// What its runs have used so far.
+    pub usage: Arc<Mutex<Usage>>,
+    /// In a probe, the fields whose reads are in question. See `review.rs`.
+    pub watched: Option<Arc<[Word]>>,
 }
 
 /// The index of a function of the script.
@@ -50,7 +60,7 @@ pub(crate) struct Description {
     sometimes: Vec<Property>,
     eventually: Vec<Property>,
     constraint: Option<Function>,
-    settings: Map<String, Value>,
+    pub settings: Map<String, Value>,
     /// In milliseconds.
     timeout: u64,
     time_limit: u64,
@@ -60,20 +70,17 @@ pub(crate) struct Description {
     pub places: Vec<Place>,
     /// That of the call of `protocol`.
     place: Place,
-    slips: Vec<Slip>,
-}
-
-/// Code that is valid, but probably not meant.
-#[derive(Deserialize)]
-struct Slip {
-    line: usize,
-    message: String,
+    /// The number of nodes that may crash in a run.
+    failures: Option<u32>,
+    /// The fields that need not exist, and the handlers that need not run.
+    pub optional: Vec<String>,
 }
 
 #[derive(Deserialize)]
 pub(crate) struct Role {
     pub name: Option<String>,
     nodes: u32,
+    failures: Option<u32>,
     pub start: Function,
     pub messages: BTreeMap<String, Function>,
     pub timers: BTreeMap<String, Function>,
@@ -93,6 +100,7 @@ enum Assumption {
     NoLoss,
     NoDuplicates,
     Timing,
+    OrderedLinks,
 }
 
 impl Script {
@@ -111,19 +119,28 @@ impl Script {
 
     fn check(file: &ScriptFile) -> Result<Arc<Self>, Mistake> {
         file.check_text().map_err(Mistake::new)?;
-        let (_, description) = Interpreter::new(&file.source)?;
+        let source = Arc::new(Source::of(&file.source));
+        let (interpreter, description) = Interpreter::new(&file.source, &source)?;
+        interpreter.check_repetitions(&file.source, &source)?;
         let description = serde_json::from_str(&description).map_err(|error| Mistake::new(error.to_string()))?;
-        let script = Arc::new(Script { file: file.clone(), description });
+
+        // A plan must know before the first step whether it can wait for a leader.
+        let has_roles = source.word("role").is_some();
+        let has_leaders = has_roles && LEADING_ROLES.iter().any(|role| source.has_string(role));
+        let others = [("Saved", source.word("save").is_some()), ("Became", has_roles), ("Elected", has_leaders)];
+        let others = others.into_iter().filter(|(_, occurs)| *occurs).map(|(fact, _)| fact.to_owned());
+        let facts = others.chain(facts_of_handlers(&description)).collect();
+        let script = Arc::new(Script { file: file.clone(), source, description, facts, has_leaders });
 
         let stack = vec![script.description.place];
         script.usual_scenario().map_err(|why| Mistake { stack, ..Mistake::new(why) })?;
         Ok(script)
     }
 
-    fn usual_scenario(self: &Arc<Self>) -> Result<Value, String> {
-        let (Script { file, description }, path) = (&**self, Path::new(&self.file.file));
+    pub fn usual_scenario(self: &Arc<Self>) -> Result<Value, String> {
+        let (Script { file, description, .. }, path) = (&**self, Path::new(&self.file.file));
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-        let mut scenario = self.cluster(&Map::new()).usual_scenario(name)?;
+        let mut scenario = self.program(&Map::new()).cluster().usual_scenario(name)?;
 
         let keys = scenario.as_object_mut().expect("a scenario is an object");
         keys.extend(description.about.iter().map(|about| ("about".to_owned(), json!(about))));
@@ -139,28 +156,56 @@ impl Script {
         mistake.in_run(&self.file, self.description.places[function.0].in_script())
     }
 
-    fn cluster(self: &Arc<Self>, changed: &Map<String, Value>) -> Cluster<Scripted> {
-        let description = &self.description;
-        let settings: Map<String, Value> = description.settings.clone().into_iter().chain(changed.clone()).collect();
-        let program = Program { script: self.clone(), settings: Value::Object(settings).to_string().into() };
+    fn program(self: &Arc<Self>, changed: &Map<String, Value>) -> Program {
+        let settings = self.description.settings.clone().into_iter().chain(changed.clone()).collect();
+        let settings = Value::Object(settings).to_string().into();
+        Program { script: self.clone(), settings, usage: Arc::default(), watched: None }
+    }
+}
 
-        let assumes = |assumption| description.assumes.contains(&assumption);
+fn facts_of_handlers(description: &Description) -> BTreeSet<String> {
+    let tables = description.roles.iter().flat_map(|role| [&role.messages, &role.timers, &role.requests]);
+    tables.flat_map(BTreeMap::keys).map(|name| format!("Handled{{name: {name}}}")).collect()
+}
+
+impl Program {
+    pub fn with_new_usage(&self) -> Self {
+        Program { usage: Arc::default(), ..self.clone() }
+    }
+
+    pub fn cluster(self) -> Cluster<Scripted> {
+        let Script { description, source, facts, has_leaders, .. } = &*self.script;
         let mut cluster = Cluster::new(description.nodes)
             .base_timeout(Nanos::from_millis(description.timeout))
             .time_limit(Nanos::from_millis(description.time_limit))
-            .assuming(Assumptions {
-                no_loss: assumes(Assumption::NoLoss),
-                no_duplicates: assumes(Assumption::NoDuplicates),
-                timing: assumes(Assumption::Timing),
-            });
-        if assumes(Assumption::NoCrashes) {
-            cluster = cluster.no_crashes();
+            .aiming_at(facts.clone(), *has_leaders)
+            // The exhaustive search has many more states if they include the history.
+            .keeping_history(source.word(HISTORY).is_some());
+        if self.watched.is_none() {
+            cluster = with_assumptions(cluster, description);
         }
-        for Slip { line, message } in &description.slips {
-            cluster = cluster.warning(format!("{}:{line}: {message}", self.file.file));
-        }
-        with_properties(with_roles(cluster, &description.roles), &program).settings(program)
+        with_properties(with_roles(cluster, &description.roles), &self).settings(self)
     }
+}
+
+fn with_assumptions(mut cluster: Cluster<Scripted>, description: &Description) -> Cluster<Scripted> {
+    let assumes = |assumption| description.assumes.contains(&assumption);
+    let no_crashes = assumes(Assumption::NoCrashes) || description.failures == Some(0);
+    cluster = cluster.assuming(Assumptions {
+        no_crashes,
+        no_loss: assumes(Assumption::NoLoss),
+        no_duplicates: assumes(Assumption::NoDuplicates),
+        timing: assumes(Assumption::Timing),
+        ordered_links: assumes(Assumption::OrderedLinks),
+    });
+    if no_crashes {
+        return cluster.no_crashes();
+    }
+
+    let of_roles =
+        description.roles.iter().filter_map(|role| Some((Some(intern(role.name.as_deref()?)), role.failures?)));
+    let limits = of_roles.chain(description.failures.map(|most| (None, most)));
+    limits.fold(cluster, |cluster, (role, most)| cluster.failures(role, most))
 }
 
 fn with_roles(mut cluster: Cluster<Scripted>, roles: &[Role]) -> Cluster<Scripted> {
@@ -189,33 +234,44 @@ fn with_properties(mut cluster: Cluster<Scripted>, program: &Program) -> Cluster
     let kinds =
         [(PropertyKind::Always, always), (PropertyKind::Sometimes, sometimes), (PropertyKind::Eventually, eventually)];
 
+    let mut functions = Vec::new();
     for (kind, properties) in kinds {
         for Property { name, function } in properties {
             let (program, name, function) = (program.clone(), intern(name), *function);
-            let holds = move |nodes: &Nodes<Scripted>| {
-                program
-                    .holds(function, nodes)
-                    .map_err(|why| format!("`{name}` {}", program.script.failure(function, &why)))
+            functions.push(function);
+            // A probe wants to see all that a property can read, so its result must end nothing.
+            let is_probe = program.watched.is_some();
+            let holds = move |nodes: &Nodes<Scripted>| match with_interpreter(&program.script, |it| {
+                it.holds(&program, function, nodes)
+            }) {
+                _ if is_probe => Ok(true),
+                result => result.map_err(|why| format!("`{name}` {}", program.script.failure(function, &why))),
             };
-            cluster = cluster.property(kind, name, Arc::new(holds));
+            cluster = cluster.property(if is_probe { PropertyKind::Always } else { kind }, name, Arc::new(holds));
         }
     }
 
-    let (Some(function), program) = (*constraint, program.clone()) else { return cluster };
-    cluster.fallible_constraint(Arc::new(move |node| {
-        let is_within = with_interpreter(&program.script, |it| it.is_within(&program, function, node.data()));
-        is_within.map_err(|why| program.script.failure(function, &why))
-    }))
-}
+    let own = program.clone();
+    let reader = move |place: usize, nodes: &Nodes<Scripted>| {
+        with_interpreter(&own.script, |it| it.explain(&own, functions[place], nodes)).unwrap_or_default()
+    };
+    cluster = cluster.watched_by(Watch(Arc::new(program.clone())), Arc::new(reader));
 
-impl Program {
-    fn holds(&self, function: Function, nodes: &Nodes<Scripted>) -> Result<bool, Mistake> {
-        let all = |of: fn(&Nodes<Scripted>, NodeId) -> Option<&Scripted>| {
-            Vec::from_iter(nodes.ids().map(|id| of(nodes, id).map(Scripted::data)))
-        };
-        let sight = Sight { memories: &all(Nodes::get), disks: &all(Nodes::saved) };
-        with_interpreter(&self.script, |interpreter| interpreter.holds(self, function, &sight))
+    let (Some(function), program) = (*constraint, program.clone()) else { return cluster };
+    let is_probe = program.watched.is_some();
+    let is_within = move |node: &Scripted| {
+        let is_within = with_interpreter(&program.script, |it| it.is_within(&program, function, node));
+        is_within.map_err(|why| program.script.failure(function, &why))
+    };
+    if !is_probe {
+        return cluster.fallible_constraint(Arc::new(is_within));
     }
+    // Runs have no constraint, but the search whose suspects a probe examines may have had it.
+    let look = move |nodes: &Nodes<Scripted>| {
+        nodes.iter().for_each(|node| _ = is_within(node));
+        Ok(true)
+    };
+    cluster.property(PropertyKind::Always, "the constraint of a probe", Arc::new(look))
 }
 
 /// Returns the scenario that a script stands for.
@@ -240,5 +296,5 @@ pub(crate) fn cluster_for(written: &Written) -> Result<Cluster<Scripted>, splitb
         };
         return Err((intern(name), why));
     }
-    Ok(script.cluster(&written.settings))
+    Ok(script.program(&written.settings).cluster())
 }

@@ -18,6 +18,8 @@ pub use intervention::{Intervention, MessageChange};
 #[doc(hidden)]
 pub use what_if::WhatIf;
 
+const FIXED: &str = "the steps of a schedule are all fixed: expected a scenario with faults";
+
 /// A run and its branches, which have numbers. Each error is a sentence for the user.
 pub struct Branches {
     trunk: Trunk,
@@ -93,10 +95,14 @@ pub struct FutureHunt {
 /// If the scenario is invalid, or a schedule.
 pub fn branches(entry: &Entry, scenario: Scenario, seed: u64) -> Result<Branches, ScenarioError> {
     if scenario.file.schedule.is_some() {
-        let why = "the steps of a schedule are all fixed: expected a scenario with faults";
-        return Err(scenario.error(vec![Problem::at("schedule", why)]));
+        return Err(scenario.error(vec![Problem::at("schedule", FIXED)]));
     }
+    shown(entry, scenario, seed)
+}
 
+/// Does the same, but also takes a schedule, which then allows no branch.
+#[doc(hidden)]
+pub fn shown(entry: &Entry, scenario: Scenario, seed: u64) -> Result<Branches, ScenarioError> {
     let trunk = Trunk::new(entry, entry.load(scenario)?.declared().clone(), seed);
     let branches = [(Branches::TRUNK, Branch::default())].into_iter().collect();
     Ok(Branches { trunk, branches, last_branch: Branches::TRUNK, recorded: Vec::new() })
@@ -262,6 +268,9 @@ impl Branches {
 
     /// Returns the interventions of a branch up to a time. Later ones were meant for a future that will not come.
     fn past_of(&self, branch: u32, now: Nanos) -> Result<Vec<Change>, String> {
+        if self.trunk.scenario.file.schedule.is_some() {
+            return Err(FIXED.to_owned());
+        }
         let Branch { changes, outcome, .. } = self.get(branch)?;
         if let Some(time) = outcome.as_ref().and_then(|outcome| outcome.violated_at).filter(|time| *time < now) {
             return Err(format!("this run has already failed at {}: choose an earlier moment", time.rounded()));

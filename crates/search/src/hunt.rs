@@ -5,17 +5,19 @@
 //!
 //! | strategy | runs |
 //! |---|---|
-//! | `plans` | each named plan in turn, episodes from a grammar, and the guided walk |
+//! | `plans` | each named plan in turn, episodes from a grammar, the guided walk, and for a design every order |
 //! | `servers` | short runs of real servers, and branches of them with a failpoint |
 //! | `futures` | runs that share their past with a branch of `play` |
 
 use crate::shrink::Reason;
 use job::{Job, RunResult, kind_of};
+use splitbrain_core::node::actor::{Review, Usage};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::{Runnable, SeedRange};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use strategy::Strategy;
@@ -26,6 +28,7 @@ mod covered;
 mod filed;
 pub(crate) mod futures;
 mod job;
+mod opening;
 mod overlap;
 mod plans;
 mod rounds;
@@ -39,6 +42,7 @@ pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind};
 pub use covered::{Covered, LatestHunt};
 pub use filed::{Filed, Standing};
+pub use opening::EXPLORE;
 pub use rounds::Stop;
 pub use search::Search;
 pub use servers::Totals;
@@ -149,9 +153,40 @@ pub struct Hunt<'r> {
     pub covered: Option<Covered>,
     /// The highest seed that has run.
     pub last_seed: Option<u64>,
+    /// The number of seeds that had run when the first one ended without a result.
+    pub undecided_after: u64,
+    /// The number of steps in all runs, without the walks that a search has passed over.
+    pub steps: u64,
+    /// Whether a client has completed an operation before the faults ended.
+    pub has_served: bool,
+    /// For each number of requests, a sentence about the largest exhaustive search.
+    pub explored: BTreeMap<u32, String>,
+    /// What the runs have used of a script.
+    pub usage: Usage,
+    /// What that says about a pass. Empty if a failure has ended the hunt.
+    pub review: Review,
 }
 
 impl Hunt<'_> {
+    /// Returns the reasons why a hunt without a failure shows nothing.
+    pub fn missing(&self) -> Vec<String> {
+        self.review.vacuous().cloned().chain(self.sometimes.missed()).collect()
+    }
+
+    /// Returns the lines that say what the hunt of a design has exercised, and within which bounds.
+    pub fn extent(&self, candidates: &[Candidate]) -> Vec<String> {
+        let Some(plain) = candidates.first().map(|candidate| candidate.swarm.plain()) else { return Vec::new() };
+        let Some(design) = plain.harness().design else { return Vec::new() };
+        let nodes = plain.scenario().file.nodes;
+        let limits =
+            [vec![format!("{nodes} node{}", if nodes == 1 { "" } else { "s" })], design.assumptions_in_words()];
+
+        let mut lines = Vec::from_iter(self.review.exercised.iter().map(|what| format!("exercised  {what}")));
+        lines.extend(self.explored.values().map(|orders| format!("explored   {orders}")));
+        lines.push(format!("limits     {}", limits.concat().join("; ")));
+        lines
+    }
+
     /// Returns whether the hunt passes despite the failure with this index.
     pub fn is_allowed(&self, index: usize) -> bool {
         matches!(self.filed.get(index), Some(Some(filed)) if filed.is_allowed)
@@ -184,7 +219,7 @@ pub fn hunt(
     mut progress: impl FnMut(&Hunt<'static>),
 ) -> Hunt<'static> {
     let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
-    Search { candidates, servers: None, earlier: None, stop }.run(seeds, &mut Journal::none(), &mut progress)
+    Search { candidates, servers: None, earlier: None, stop }.run_plans(seeds, &mut Journal::none(), &mut progress)
 }
 
 impl Hunt<'static> {
@@ -200,6 +235,10 @@ impl Hunt<'static> {
         let Job { plan, seed, .. } = result.job;
         self.count += 1;
         self.sometimes.merge(&result.sometimes);
+        self.steps += result.steps;
+        self.has_served |= result.has_served;
+        self.usage.extend(result.usage.iter().cloned());
+        self.explored.extend(result.explored.clone());
         self.exercised.add((plan, seed, &digest), &result.signs);
 
         let tally = &mut self.tallies[plan];
@@ -217,7 +256,10 @@ impl Hunt<'static> {
 
         if let Some(why) = result.undecided {
             tally.undecided += 1;
-            self.undecided.get_or_insert_with(|| Undecided { seed, drawn: strategy.draw(&result.job).into(), why });
+            if self.undecided.is_none() {
+                self.undecided = Some(Undecided { seed, drawn: strategy.draw(&result.job).into(), why });
+                self.undecided_after = self.count;
+            }
         }
 
         let (Some(kind), Some((_, evidence))) = (kind, result.evidence) else { return };

@@ -1,5 +1,6 @@
 //! The trait that a user implements, and the context of its handlers.
 
+use crate::family::Fact;
 use crate::host::{Host, Saved, TimerName, Wire};
 use crate::properties::{is_raised, raise};
 use crate::requests::Answer;
@@ -42,6 +43,12 @@ pub trait Actor: Clone + Debug + Eq + Hash + 'static {
     fn on_own_request(&mut self, request: RequestId, name: &'static str, number: u64, cx: &mut Cx<Self>) {
         let _ = cx;
         panic!("{request} asks for `{name} {number}`, but the actor does not implement `on_own_request`");
+    }
+
+    /// Returns the part that the node plays now, such as `leader`. Faults can aim at its changes.
+    #[doc(hidden)]
+    fn present_role(&self) -> Option<&str> {
+        None
     }
 }
 
@@ -212,6 +219,20 @@ impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
     /// Ends the run as a panic would, which a browser cannot catch. The text follows the name of the node.
     pub fn fail(&mut self, why: String) {
         self.failure = Some(why);
+    }
+
+    /// Emits the fact `Handled`. The exhaustive search has no faults that could aim at it.
+    pub fn note_handler(&mut self, name: &'static str) {
+        if self.inner.surroundings().is_some() {
+            self.inner.snapshot(Fact::Handled(name));
+        }
+    }
+
+    /// Gives the properties the result of the next answer to a request, if they look at the history.
+    pub fn note_result(&mut self, request: RequestId, result: impl FnOnce() -> A) {
+        if self.inner.config().rules.shape.keeps_history {
+            self.inner.snapshot(Fact::Result(request, Rc::new(result())));
+        }
     }
 
     pub fn now_unread(&self) -> Nanos {

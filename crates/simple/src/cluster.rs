@@ -1,17 +1,17 @@
 //! The builder of a test.
 
+use crate::evidence::Reader;
 use crate::exhaustive::explore;
 use crate::host::Host;
 use crate::properties::{Check, Condition, Focus, Kind, Property, Rules, Seen};
-use crate::seeded::{self, Method};
-use crate::setup::{Setup, Subject};
+use crate::seeded;
+use crate::setup::{PROTOCOL, Setup, Subject};
 use crate::shape::Role;
 use crate::{Actor, Failure, Nodes, Passed};
 use serde_json::json;
 use splitbrain_core::interned::intern;
-use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Nanos, Span};
-use splitbrain_scenario::{Prepared, ProtocolType, Runnable, Scenario, ScenarioError};
+use splitbrain_registry::defined_entry;
 use std::any::{Any, type_name};
 use std::io::Write;
 use std::ops::Range;
@@ -29,6 +29,7 @@ pub struct Cluster<A> {
     conditions: Vec<Condition<Nodes<A>>>,
     settings: Option<Arc<dyn Any + Send + Sync>>,
     pub(crate) constraint: Option<Condition<A>>,
+    pub(crate) reader: Option<Reader<A>>,
 }
 
 /// The cluster and its properties.
@@ -36,7 +37,7 @@ impl<A: Actor> Cluster<A> {
     /// Creates a test with this number of nodes.
     pub fn new(nodes: u32) -> Self {
         let setup = Setup::new(type_name::<A>(), nodes);
-        Cluster { setup, conditions: Vec::new(), settings: None, constraint: None }
+        Cluster { setup, conditions: Vec::new(), settings: None, constraint: None, reader: None }
     }
 
     /// Requires a condition when all nodes have started, and then after every change of a node, a crash included.
@@ -115,18 +116,6 @@ impl<A: Actor> Cluster<A> {
         self.setup.assumes.no_loss = true;
         self.no_crashes().plan("calm").loss(0.0).duplication(0.0).max_losses(0)
     }
-
-    #[doc(hidden)]
-    pub fn warning(mut self, warning: String) -> Self {
-        self.setup.shape.warnings.push(warning);
-        self
-    }
-
-    #[doc(hidden)]
-    pub fn assuming(mut self, assumes: Assumptions) -> Self {
-        self.setup.assumes = assumes;
-        self
-    }
 }
 
 /// The options of sweeps and hunts.
@@ -179,7 +168,7 @@ impl<A: Actor> Cluster<A> {
     }
 
     /// Declares that the protocol is safe only if messages and timers are on time, as with leases. Hunts and shrinking
-    /// then keep the network as it is, and shrinking removes faults but no single steps.
+    /// then keep the network as it is, and shrinking removes only steps that leave the evidence as it is.
     pub fn relies_on_timing(mut self) -> Self {
         self.setup.assumes.timing = true;
         self
@@ -270,7 +259,8 @@ impl<A: Actor> Cluster<A> {
         passed(self.try_sweep())
     }
 
-    /// Runs each seed with another plan, network and disk. The number of nodes and the options that you set stay.
+    /// Searches as the command `hunt` does: with plans of faults, a guided walk, and every order of a few events. The
+    /// number of nodes and the options that you set stay.
     ///
     /// # Panics
     /// Panics with the report of the lowest seed that fails.
@@ -293,15 +283,15 @@ impl<A: Actor> Cluster<A> {
     /// # Errors
     /// Returns the failure.
     pub fn try_sweep(&self) -> Result<Passed, Box<Failure>> {
-        seeded::run(&self.subject(), Method::Sweep)
+        seeded::sweep(&self.subject())
     }
 
-    /// Runs each seed with another plan, network and disk. Unlike [`Cluster::hunt`], it does not panic.
+    /// Searches as the command `hunt` does. Unlike [`Cluster::hunt`], it does not panic.
     ///
     /// # Errors
     /// Returns the failure.
     pub fn try_hunt(&self) -> Result<Passed, Box<Failure>> {
-        seeded::run(&self.subject(), Method::Hunt)
+        seeded::hunt(&self.subject())
     }
 
     /// Visits every order of messages, timers and crashes. Unlike [`Cluster::explore`], it does not panic.
@@ -315,13 +305,12 @@ impl<A: Actor> Cluster<A> {
     /// Returns the test without its types, with nothing seen yet.
     pub(crate) fn subject(&self) -> Subject {
         let seen = Seen::new(self.conditions.len());
-        let (cluster, noted) = (self.clone(), seen.clone());
-        let prepare = move |scenario: Scenario, focus: Focus| -> Result<Box<dyn Runnable>, ScenarioError> {
-            let rules = Arc::new(cluster.rules(focus, &noted));
-            let protocol = ProtocolType::defined_by::<Host<A>>(move |config| config.rules = rules.clone());
-            Ok(Box::new(Prepared::of(&protocol, scenario)?))
-        };
-        Subject { setup: self.setup.clone(), seen, prepare: Arc::new(prepare) }
+        let (rules, design) = (Arc::new(self.rules(&|_| true, &seen)), self.design());
+        let mut entry = defined_entry::<Host<A>>(PROTOCOL, move |config| {
+            (config.rules, config.design) = (rules.clone(), Some(design.clone()));
+        });
+        entry.family.operations = self.setup.shape.operations();
+        Subject { setup: self.setup.clone(), seen, entry }
     }
 
     pub(crate) fn rules(&self, focus: Focus, seen: &Arc<Seen>) -> Rules<A> {
@@ -331,8 +320,8 @@ impl<A: Actor> Cluster<A> {
                 checks.push(Check { place, property: *property, holds: self.conditions[place].clone() });
             }
         }
-        let (settings, constraint) = (self.settings.clone(), self.constraint.clone());
-        Rules { shape: self.setup.shape.clone(), checks, settings, constraint, seen: seen.clone() }
+        let (settings, constraint, reader) = (self.settings.clone(), self.constraint.clone(), self.reader.clone());
+        Rules { shape: self.setup.shape.clone(), checks, settings, constraint, reader, seen: seen.clone() }
     }
 }
 

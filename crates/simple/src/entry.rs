@@ -1,11 +1,13 @@
 //! Makes a cluster a protocol, which has scenarios and every command.
 
+use crate::evidence::Reader;
 use crate::host::{Config, Host, Written};
 use crate::properties::Seen;
+use crate::setup::Setup;
 use crate::{Actor, Cluster};
 use serde_json::json;
 use splitbrain_core::interned::intern;
-use splitbrain_core::node::actor::Design;
+use splitbrain_core::node::actor::{Assumptions, Design, Watch};
 use splitbrain_registry::{Entry, defined_entry};
 use splitbrain_scenario::apply_override;
 use std::sync::Arc;
@@ -62,13 +64,52 @@ impl<A: Actor> Cluster<A> {
     }
 
     fn define(&self, config: &mut Config<A>) {
-        let design = Design {
-            properties: self.setup.properties.clone(),
-            assumes: self.setup.assumes,
-            has_store: self.setup.shape.has_store,
+        config.rules = Arc::new(self.rules(&|_| true, &Seen::new(self.setup.properties.len())));
+        config.design = Some(self.design());
+    }
+
+    pub(crate) fn design(&self) -> Design {
+        let Setup { properties, assumes, shape, facts, watch, .. } = &self.setup;
+        Design {
+            properties: properties.clone(),
+            assumes: Assumptions { no_crashes: !shape.has_crashes, ..*assumes },
+            has_store: shape.has_store,
             has_constraint: self.constraint.is_some(),
-        };
-        config.rules = Arc::new(self.rules(&|_| true, &Seen::new(design.properties.len())));
-        config.design = Some(design);
+            // These depend on the number of nodes.
+            failure_limits: Vec::new(),
+            facts: facts.clone(),
+            watch: watch.clone(),
+        }
+    }
+}
+
+/// What only an interpreter knows about its actor.
+#[doc(hidden)]
+impl<A: Actor> Cluster<A> {
+    pub fn assuming(mut self, assumes: Assumptions) -> Self {
+        self.setup.assumes = assumes;
+        self
+    }
+
+    /// Lets searches crash only so many nodes in a run, of all or of those with a role.
+    pub fn failures(mut self, role: Option<&'static str>, most: u32) -> Self {
+        self.setup.shape.failures.push((role, most));
+        self
+    }
+
+    /// Sets the patterns of the facts at which searches aim, and whether a node can lead.
+    pub fn aiming_at(mut self, facts: Arc<[String]>, has_leaders: bool) -> Self {
+        (self.setup.facts, self.setup.shape.has_leaders) = (facts, has_leaders);
+        self
+    }
+
+    pub fn keeping_history(mut self, is_kept: bool) -> Self {
+        self.setup.shape.keeps_history = is_kept;
+        self
+    }
+
+    pub fn watched_by(mut self, watch: Watch, reader: Reader<A>) -> Self {
+        (self.setup.watch, self.reader) = (Some(watch), Some(reader));
+        self
     }
 }

@@ -1,11 +1,11 @@
 //! The exhaustive search of a cluster of actors.
 
+use crate::explain::violated;
 use crate::host::{Config, Host, Written};
 use crate::properties::{Focus, Kind, Property, is_raised, raise};
 use crate::requests::Request;
 use crate::setup::{Bounds, Setup, Subject, invalid};
 use crate::show::{Shown, show};
-use crate::shrink::violated;
 use crate::{Actor, Cluster, Failure, FailureKind, Passed};
 use splitbrain_core::interned::intern;
 use splitbrain_core::node::{NodeId, RequestId};
@@ -173,11 +173,11 @@ fn replayed(subject: &Subject, violation: &Violation, cycle: Option<usize>) -> B
         return failure;
     }
 
-    let ready = subject.setup.scenario("calm").and_then(|scenario| {
+    let ready = subject.setup.scenario(None).and_then(|scenario| {
         let mut file = scenario.file.clone().played(violation.schedule.clone());
         // The disks of the search are immediate.
         (file.plan, file.disk) = Default::default();
-        (subject.prepare)(scenario.with_file(file)?, &|_| true)
+        subject.entry.load(scenario.with_file(file)?)
     });
     match ready {
         Ok(ready) => show(&Shown { ready: &*ready, finished: ready.run(0, true), cycle }, &mut failure),

@@ -1,7 +1,7 @@
 //! The [`Node`] that runs an actor, and reports each of its changes to the oracle.
 
 use crate::entry::Mistake;
-use crate::family::{Actors, Copied, Ignored, Source};
+use crate::family::{Actors, Copied, Fact, Ignored, LEADING_ROLES, Source};
 use crate::nodes::STATE_MAX;
 use crate::properties::Rules;
 use crate::requests::{OPERATIONS_KEY, Request};
@@ -9,6 +9,7 @@ use crate::view::{Fields, shortened};
 use crate::{Actor, Cx};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
+use splitbrain_core::interned::intern;
 use splitbrain_core::node::actor::Design;
 use splitbrain_core::node::{
     Context, Delays, Harness, Nanos, Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, RequestId, Requires,
@@ -47,7 +48,7 @@ pub struct Config<A> {
     pub(crate) written: Written,
     #[serde(skip)]
     pub(crate) rules: Arc<Rules<A>>,
-    /// `None` in a test, which chooses its faults itself.
+    /// `None` in the exhaustive search of a test, which chooses its bounds itself.
     #[serde(skip)]
     pub(crate) design: Option<Design>,
     /// The reason why there is no definition.
@@ -106,7 +107,7 @@ impl<M: fmt::Debug> fmt::Debug for Wire<M> {
 }
 
 impl<A: Actor> Host<A> {
-    fn new(actor: A, mut from: Source<A>, cx: &mut Context<Self>) -> Self {
+    fn new(actor: A, former_role: Option<&str>, mut from: Source<A>, cx: &mut Context<Self>) -> Self {
         let rules = &cx.config().rules;
         // Only a run has surroundings, and it needs no constraint.
         let constraint = rules.constraint.as_ref().filter(|_| cx.surroundings().is_none());
@@ -115,14 +116,21 @@ impl<A: Actor> Host<A> {
             true
         });
 
+        // Each snapshot comes before the earlier ones.
+        if let Some(role) = Some(actor.present_role()).filter(|role| *role != former_role) {
+            if role.is_some_and(|role| LEADING_ROLES.contains(&role)) {
+                cx.snapshot(Fact::Elected);
+            }
+            cx.snapshot(Fact::Became(intern(role.unwrap_or_default())));
+        }
         let actor = Rc::new(actor);
-        cx.snapshot(Copied { actor: actor.clone(), from });
+        cx.snapshot(Fact::Copied(Copied { actor: actor.clone(), from }));
         Host { actor, role: rules.shape.role_of(cx.id()), is_within }
     }
 
     /// Keeps the actor of a step that has failed, and reports the failure.
     fn failed(actor: Rc<A>, why: String, cx: &mut Context<Self>) -> Self {
-        cx.snapshot(Copied { actor: actor.clone(), from: Source::Failure(why.into()) });
+        cx.snapshot(Fact::Copied(Copied { actor: actor.clone(), from: Source::Failure(why.into()) }));
         Host { actor, role: cx.config().rules.shape.role_of(cx.id()), is_within: true }
     }
 
@@ -134,7 +142,7 @@ impl<A: Actor> Host<A> {
             *self = Host::failed(self.actor.clone(), why, cx);
         } else if actor != *self.actor {
             cx.config().rules.seen.note_change();
-            *self = Host::new(actor, Source::Memory, cx);
+            *self = Host::new(actor, self.actor.present_role(), Source::Memory, cx);
         }
     }
 }
@@ -152,7 +160,7 @@ impl<A: Actor> Node for Host<A> {
         let actor = A::start(&mut own);
         match own.failure {
             Some(why) => Host::failed(Rc::new(actor), why, cx),
-            None => Host::new(actor, Source::Start(Ignored(cx.config().rules.clone())), cx),
+            None => Host::new(actor, None, Source::Start(Ignored(cx.config().rules.clone())), cx),
         }
     }
 
@@ -187,11 +195,11 @@ impl<A: Actor> Node for Host<A> {
         Some(shortened(&self.actor, STATE_MAX))
     }
 
-    fn facts_of(Saved(copy): &Saved<A>, emit: &mut impl FnMut(Copied<A>)) {
-        emit(Copied { actor: copy.clone(), from: Source::Disk });
+    fn facts_of(Saved(copy): &Saved<A>, emit: &mut impl FnMut(Fact<A>)) {
+        emit(Fact::Copied(Copied { actor: copy.clone(), from: Source::Disk }));
     }
 
-    fn check_durable(_: &Self::Message, _: NodeId, _: NodeId, _: &Disk<A>) -> Result<Requires<Copied<A>>, NotDurable> {
+    fn check_durable(_: &Self::Message, _: NodeId, _: NodeId, _: &Disk<A>) -> Result<Requires<Fact<A>>, NotDurable> {
         Ok(Requires::Nothing)
     }
 }
@@ -216,7 +224,8 @@ impl<A: Actor> Protocol for Host<A> {
 
     fn harness(config: &Config<A>, nodes: u32) -> Harness {
         let mut harness = config.rules.shape.harness(nodes);
-        harness.design.clone_from(&config.design);
+        let failure_limits = config.rules.shape.failure_limits(nodes);
+        harness.design = config.design.clone().map(|design| Design { failure_limits, ..design });
         harness
     }
 

@@ -36,8 +36,11 @@
 mod actor;
 mod cluster;
 mod entry;
+mod evidence;
 mod exhaustive;
+mod explain;
 mod family;
+mod history;
 mod host;
 mod nodes;
 mod oracle;
@@ -50,7 +53,6 @@ mod seeded;
 mod setup;
 mod shape;
 mod show;
-mod shrink;
 mod story;
 mod view;
 
@@ -59,6 +61,14 @@ pub use cluster::Cluster;
 #[doc(hidden)]
 pub use entry::{Mistake, entry_of};
 #[doc(hidden)]
+pub use evidence::{Origin, Reading};
+#[doc(hidden)]
+pub use family::LEADING_ROLES;
+#[doc(hidden)]
+pub use history::{Call, Status};
+#[doc(hidden)]
 pub use host::Written;
 pub use nodes::Nodes;
 pub use outcome::{Failure, FailureKind, Passed};
+#[doc(hidden)]
+pub use requests::Request;

@@ -1,5 +1,6 @@
 //! The state of the cluster as properties see it.
 
+use crate::history::{Call, History};
 use crate::view::shortened;
 use splitbrain_core::node::NodeId;
 use std::fmt::Debug;
@@ -15,6 +16,8 @@ pub(crate) const STATE_MAX: usize = 400;
 pub struct Nodes<A> {
     pub(crate) memories: Vec<Option<Rc<A>>>,
     pub(crate) disks: Vec<Option<Rc<A>>>,
+    /// Empty unless a property looks at it.
+    pub(crate) history: History<A>,
 }
 
 impl<A> Nodes<A> {
@@ -44,6 +47,11 @@ impl<A> Nodes<A> {
     #[track_caller]
     pub fn saved(&self, id: NodeId) -> Option<&A> {
         self.disks[self.index_of(id)].as_deref()
+    }
+
+    #[doc(hidden)]
+    pub fn history(&self) -> &[Rc<Call<A>>] {
+        &self.history.calls
     }
 
     /// Returns whether no node is down.

@@ -1,7 +1,9 @@
 //! The closures of a test, and what the runs have shown about them.
 
 use crate::Nodes;
+use crate::evidence::Reader;
 use crate::shape::Shape;
+use splitbrain_core::node::actor::NOT_TRUE;
 use std::any::Any;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,7 +15,7 @@ pub(crate) fn failure_of(Property { kind, name }: &Property) -> String {
     match kind {
         Kind::Always => format!("`{name}` is false"),
         Kind::Sometimes => format!("`{name}` was never true while all nodes were up"),
-        Kind::Eventually => format!("`{name}` does not become true"),
+        Kind::Eventually => format!("`{name}` {NOT_TRUE}"),
     }
 }
 
@@ -37,6 +39,8 @@ pub(crate) struct Rules<A> {
     pub checks: Vec<Check<A>>,
     pub settings: Option<Arc<dyn Any + Send + Sync>>,
     pub constraint: Option<Condition<A>>,
+    /// `None` if nobody can see what a property reads.
+    pub reader: Option<Reader<A>>,
     pub seen: Arc<Seen>,
 }
 
@@ -48,7 +52,8 @@ impl<A> Rules<A> {
 
 impl<A> Default for Rules<A> {
     fn default() -> Self {
-        Rules { shape: Shape::default(), checks: Vec::new(), settings: None, constraint: None, seen: Seen::new(0) }
+        let (shape, seen) = (Shape::default(), Seen::new(0));
+        Rules { shape, checks: Vec::new(), settings: None, constraint: None, reader: None, seen }
     }
 }
 

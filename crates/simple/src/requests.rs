@@ -22,10 +22,13 @@ pub(crate) const OPERATIONS_KEY: &str = "operations";
 /// What a client asks for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Request {
+    /// A get or a put.
     Store(Op),
-    /// No other request of the run has this number.
+    /// One of the actor's own requests.
     Own {
+        /// Its kind.
         name: &'static str,
+        /// No other request of the run has this number.
         number: u64,
     },
 }

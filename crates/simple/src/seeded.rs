@@ -1,60 +1,103 @@
-//! Sweeps and hunts: runs the seeds in parallel, and reports the lowest one that fails.
+//! Sweeps and hunts. Each reports the lowest seed that fails.
 
+use crate::explain::{NEVER_INTERRUPTED, describe, explain};
 use crate::outcome::SEED_VARIABLE;
 use crate::properties::{is_raised, raise};
 use crate::setup::{Subject, invalid};
-use crate::shrink::explain;
 use crate::{Failure, FailureKind, Passed};
 use rayon::prelude::*;
+use splitbrain_core::interned::intern;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::Summary;
+use splitbrain_results::Journal;
+use splitbrain_scenario::exercised::Struck;
 use splitbrain_scenario::swarm::{Choices, Swarm};
-use splitbrain_scenario::{Finished, Runnable, VerdictKind, plans};
+use splitbrain_scenario::{Runnable, ScenarioError, SeedRange, VerdictKind};
+use splitbrain_search::hunt::{Candidate, Search, Stop, candidates};
+use splitbrain_search::shrink::Reason;
 use splitbrain_search::sweep::Repeat;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Method {
-    Sweep,
-    Hunt,
-}
-
-/// The plans that get every other seed of a hunt, because they find the most bugs on their own.
-const BROAD: [&str; 3] = ["default", "priorities", "swarm"];
-
-pub(crate) fn run(subject: &Subject, method: Method) -> Result<Passed, Box<Failure>> {
-    let plain: Arc<dyn Runnable> = subject.checked()?.into();
-    let seeds = subject.setup.seeds.clone();
-    if seeds.is_empty() {
-        let why = format!("the seeds {seeds:?} are empty: expected at least one seed");
-        return Err(Failure::because(FailureKind::Invalid, why));
-    }
-    let swarms = if method == Method::Hunt { Some(Swarms::of(subject)?) } else { None };
+pub(crate) fn sweep(subject: &Subject) -> Result<Passed, Box<Failure>> {
+    let (ready, seeds, chosen) = (subject.checked()?, seeds_of(subject)?, chosen_seed()?);
 
     let tally = Tally::default();
-    let run_seed = |seed: u64| {
-        let ready = swarms.as_ref().map_or_else(|| plain.clone(), |swarms| swarms.draw(seed).into());
+    let run = |seed: u64| {
         let finished = if Repeat::Some.has(seed) { ready.run_twice(seed, false) } else { ready.run(seed, false) };
         tally.add(&finished.summary);
         // One run may lack a fault or an event. Only the whole test can be vacuous.
         let has_failed = !matches!(finished.verdict.kind, VerdictKind::Pass | VerdictKind::Vacuous);
-        has_failed.then_some((seed, ready, finished))
+        has_failed.then(|| (seed, describe(&subject.setup, &finished)))
     };
-    let chosen = chosen_seed()?;
-    let failed: Option<(u64, Arc<dyn Runnable>, Finished)> = match chosen {
-        Some(seed) => run_seed(seed),
-        None => seeds.into_par_iter().find_map_first(run_seed),
-    };
+    let failed = chosen.map_or_else(|| (seeds.first..=seeds.last).into_par_iter().find_map_first(run), run);
 
-    if let Some((seed, ready, finished)) = failed {
-        return Err(explain(subject, &*ready, seed, &finished));
+    if let Some((seed, mut failure)) = failed {
+        failure.seed = Some(seed);
+        return Err(explain(subject, &*ready, seed, failure));
     }
     // A single seed is not expected to show everything.
     if chosen.is_none() {
-        tally.require_substance(subject)?;
+        let has_idle_faults = is_raised(&tally.has_faults) && !is_raised(&tally.has_effective_fault);
+        let sometimes = tally.sometimes.lock().unwrap_or_else(PoisonError::into_inner);
+        require_substance(subject, is_raised(&tally.has_served), has_idle_faults, &sometimes)?;
     }
     Ok(Passed { seeds: tally.seeds.into_inner(), steps: tally.steps.into_inner(), ..Passed::default() })
+}
+
+pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
+    subject.checked()?;
+    let (seeds, chosen) = (seeds_of(subject)?, chosen_seed()?);
+    let candidates = &candidates_of(subject).map_err(|error| invalid(&error))?;
+
+    // A run without a result fails the test too, and the next ones would be as slow.
+    let is_undecided = AtomicBool::new(false);
+    let is_late = &|| is_raised(&is_undecided);
+    let stop = Stop { at_first_failure: true, known: &[], is_late, interrupted: &NEVER_INTERRUPTED };
+    let search = Search { candidates, servers: None, earlier: None, stop };
+    let hunt = match chosen {
+        Some(seed) => search.repeat(seeds.first, seed),
+        None => search
+            .run(seeds, &mut Journal::none(), &mut |hunt| hunt.undecided.iter().for_each(|_| raise(&is_undecided))),
+    };
+
+    // A walk has many runs, each with a seed of its own.
+    let report = |drawn: &dyn Runnable, seed: u64, after: u64, mut failure: Box<Failure>| {
+        failure.seed = Some(chosen.unwrap_or(seeds.first + (after - 1)));
+        Err(explain(subject, drawn, seed, failure))
+    };
+    if let Some(run) = &hunt.undecided {
+        return report(&*run.drawn, run.seed, hunt.undecided_after, Failure::because(FailureKind::Undecided, &run.why));
+    }
+    if let Some(found) = hunt.found.first() {
+        let failure = match found.reason == Reason::nondeterminism() {
+            true => Failure::because(FailureKind::Nondeterministic, &found.evidence),
+            false => describe(&subject.setup, &found.drawn.run_twice(found.seed, false)),
+        };
+        return report(&*found.drawn, found.seed, found.after, failure);
+    }
+
+    if chosen.is_none() {
+        require_substance(subject, hunt.has_served, hunt.exercised.struck() == Struck::Nothing, &hunt.sometimes)?;
+    }
+    let bounds = String::from_iter(hunt.extent(candidates).iter().map(|line| format!("\n{line}")));
+    Ok(Passed { seeds: hunt.count, steps: hunt.steps, bounds: intern(&bounds), ..Passed::default() })
+}
+
+fn candidates_of(subject: &Subject) -> Result<Vec<Candidate>, ScenarioError> {
+    let (setup, own) = (&subject.setup, subject.clone());
+    let choices = Choices { sizes: &[], features: Vec::new(), operations: setup.shape.operations(), any_network: true };
+    let swarm = Swarm::new(setup.scenario(setup.plan.as_deref())?, choices, Box::new(move |drawn| own.load(drawn)))?;
+    candidates(&subject.entry, swarm)
+}
+
+fn seeds_of(subject: &Subject) -> Result<SeedRange, Box<Failure>> {
+    let seeds = &subject.setup.seeds;
+    if seeds.is_empty() {
+        let why = format!("the seeds {seeds:?} are empty: expected at least one seed");
+        return Err(Failure::because(FailureKind::Invalid, why));
+    }
+    Ok(SeedRange { first: seeds.start, last: seeds.end - 1 })
 }
 
 /// Returns the seed that the environment selects. An empty variable selects none.
@@ -65,51 +108,28 @@ fn chosen_seed() -> Result<Option<u64>, Box<Failure>> {
     text.trim().parse().map(Some).map_err(|_| Failure::because(FailureKind::Invalid, why()))
 }
 
-/// The scenarios of a hunt. Unlike the command `hunt`, it does not adapt to earlier runs, so a seed alone repeats one.
-struct Swarms {
-    all: Vec<Swarm>,
-    /// The indexes of the broad plans.
-    broad: Vec<usize>,
+/// Fails if the seeds have found nothing only because too little has happened in them.
+fn require_substance(
+    subject: &Subject,
+    has_served: bool,
+    has_idle_faults: bool,
+    sometimes: &Sometimes,
+) -> Result<(), Box<Failure>> {
+    subject.require_substance()?;
+    let missed = sometimes.missed().next();
+    let why = if subject.setup.shape.has_clients() && !has_served {
+        "no client has completed an operation before the faults ended"
+    } else if has_idle_faults {
+        "no fault had an effect in any seed: choose another plan, or `no_faults`"
+    } else if let Some(missed) = &missed {
+        missed
+    } else {
+        return Ok(());
+    };
+    Err(Failure::because(FailureKind::Vacuous, why))
 }
 
-impl Swarms {
-    fn of(subject: &Subject) -> Result<Self, Box<Failure>> {
-        let names = match &subject.setup.plan {
-            Some(plan) => vec![plan.as_str()],
-            None => plans().iter().filter(|plan| plan.is_wanted_by(&[])).map(|plan| plan.name).collect(),
-        };
-        let mut swarms = Swarms { all: Vec::new(), broad: Vec::new() };
-        for name in names {
-            let scenario = subject.setup.scenario(name).map_err(|error| invalid(&error))?;
-            let any_network = !subject.setup.assumes.timing;
-            // An override replaces the size.
-            let choices = Choices {
-                sizes: &[1],
-                features: Vec::new(),
-                operations: subject.setup.shape.operations(),
-                any_network,
-            };
-            let subject = subject.clone();
-
-            // Some plans need leaders or more nodes. The plan of a sweep is known to fit.
-            let Ok(swarm) = Swarm::new(scenario, choices, Box::new(move |drawn| subject.load(drawn))) else { continue };
-            if BROAD.contains(&name) {
-                swarms.broad.push(swarms.all.len());
-            }
-            swarms.all.push(swarm);
-        }
-        Ok(swarms)
-    }
-
-    fn draw(&self, seed: u64) -> Box<dyn Runnable> {
-        let turn = |count: usize| (seed / 2 % count as u64) as usize;
-        let is_broad = seed.is_multiple_of(2) && !self.broad.is_empty();
-        let place = if is_broad { self.broad[turn(self.broad.len())] } else { turn(self.all.len()) };
-        self.all[place].draw(seed)
-    }
-}
-
-/// The totals of all runs.
+/// The totals of a sweep.
 #[derive(Default)]
 struct Tally {
     seeds: AtomicU64,
@@ -135,20 +155,5 @@ impl Tally {
         if summary.clients.proving.is_some_and(|done| done > 0) {
             raise(&self.has_served);
         }
-    }
-
-    fn require_substance(&self, subject: &Subject) -> Result<(), Box<Failure>> {
-        subject.require_substance()?;
-        let missed = self.sometimes.lock().unwrap_or_else(PoisonError::into_inner).missed().next();
-        let why = if subject.setup.shape.has_clients() && !is_raised(&self.has_served) {
-            "no client has completed an operation before the faults ended"
-        } else if is_raised(&self.has_faults) && !is_raised(&self.has_effective_fault) {
-            "no fault had an effect in any seed: choose another plan, or `no_faults`"
-        } else if let Some(missed) = &missed {
-            missed
-        } else {
-            return Ok(());
-        };
-        Err(Failure::because(FailureKind::Vacuous, why))
     }
 }

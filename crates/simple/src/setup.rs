@@ -1,17 +1,21 @@
 //! A test without its types: its options, their errors, and the scenario that they describe.
 
-use crate::properties::{Focus, Kind, Property, Seen, failure_of, is_raised};
+use crate::properties::{Kind, Property, Seen, failure_of, is_raised};
 use crate::shape::Shape;
 use crate::{Failure, FailureKind};
 use serde_json::json;
-use splitbrain_core::node::actor::Assumptions;
+use splitbrain_core::node::actor::{Assumptions, Watch};
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::LinkChange;
 use splitbrain_engine::faults::declared::Kind::Degrade;
+use splitbrain_registry::Entry;
 use splitbrain_scenario::{Runnable, Scenario, ScenarioError};
 use std::ops::Range;
 use std::sync::Arc;
+
+/// The name of the protocol in the scenarios of a test.
+pub(crate) const PROTOCOL: &str = "actors";
 
 /// The sections of a scenario that a test may change. The others belong to the builder.
 const SECTIONS: [&str; 5] = ["network", "disk", "faults", "workload", "run"];
@@ -29,6 +33,9 @@ pub(crate) struct Setup {
     /// The values that the user has set, each as `path=value`.
     pub overrides: Vec<String>,
     pub assumes: Assumptions,
+    /// See the same fields of a design.
+    pub facts: Arc<[String]>,
+    pub watch: Option<Watch>,
     pub bounds: Bounds,
 }
 
@@ -58,6 +65,8 @@ impl Setup {
             plan: None,
             overrides: Vec::new(),
             assumes: Assumptions::default(),
+            facts: ["Changed", "Saved"].map(str::to_owned).into(),
+            watch: None,
             bounds: Bounds {
                 requests: Vec::new(),
                 crashes: 1,
@@ -104,23 +113,23 @@ impl Setup {
         Ok(())
     }
 
-    /// Returns the scenario with a plan of faults.
-    pub fn scenario(&self, plan: &str) -> Result<Scenario, ScenarioError> {
+    /// Returns the scenario, with a plan of faults if one is given.
+    pub fn scenario(&self, plan: Option<&str>) -> Result<Scenario, ScenarioError> {
         let timeout = self.shape.base_timeout;
         // Tests are often built without optimisation. A storm of messages must still end within seconds.
         let events = 100_000 * u64::from(self.nodes.max(3));
         let file = json!({
             "about": format!("{} nodes", self.nodes),
-            "protocol": "actors",
+            "protocol": PROTOCOL,
             "nodes": self.nodes,
-            "plan": plan,
             // Few keys make clients meet, and pauses spread their operations over the faults.
             "workload": { "keys": 2, "think": Span::new(Nanos::ZERO, timeout), "operations": 1_000_000 },
             // The time limit begins as soon as the faults end.
             "run": { "for": timeout.max(Nanos(1)) * 100, "after_faults": Nanos::ZERO, "events": events },
         });
-        // A hunt draws the size of the cluster unless an override sets it. Closures may depend on it.
-        let overrides = [&[format!("nodes={}", self.nodes)], &self.overrides[..]].concat();
+        // A hunt keeps to the plan that an override sets.
+        let overrides =
+            Vec::from_iter(plan.map(|plan| format!("plan={plan}")).into_iter().chain(self.overrides.clone()));
         Scenario::parse(&file.to_string(), self.name, &overrides)
     }
 
@@ -144,15 +153,13 @@ impl Setup {
     }
 }
 
-type Prepare = dyn Fn(Scenario, Focus) -> Result<Box<dyn Runnable>, ScenarioError> + Send + Sync;
-
 /// A test that is ready to run.
 #[derive(Clone)]
 pub(crate) struct Subject {
     pub setup: Setup,
     pub seen: Arc<Seen>,
-    /// Connects a scenario to the actor and to the selected properties.
-    pub prepare: Arc<Prepare>,
+    /// Connects a scenario to the actor and to its properties.
+    pub entry: Entry,
 }
 
 impl Subject {
@@ -160,13 +167,13 @@ impl Subject {
     pub fn checked(&self) -> Result<Box<dyn Runnable>, Box<Failure>> {
         self.setup.check().map_err(|why| Failure::because(FailureKind::Invalid, why))?;
         let plan = self.setup.plan.as_deref().unwrap_or("default");
-        self.setup.scenario(plan).and_then(|scenario| self.load(scenario)).map_err(|error| invalid(&error))
+        self.setup.scenario(Some(plan)).and_then(|scenario| self.load(scenario)).map_err(|error| invalid(&error))
     }
 
-    /// Prepares a scenario that has a plan, with all properties.
+    /// Prepares a scenario that may have a plan.
     pub fn load(&self, scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
         let own_faults = scenario.file.faults.len();
-        let ready = (self.prepare)(scenario, &|_| true)?;
+        let ready = self.entry.load(scenario)?;
 
         let mut file = ready.scenario().file.clone();
         for fault in &mut file.faults[own_faults..] {
@@ -178,7 +185,7 @@ impl Subject {
             return Ok(ready);
         }
         file.faults.retain(|fault| !matches!(&fault.kind, Degrade(degrade) if degrade.network.is_empty()));
-        (self.prepare)(ready.scenario().with_file(file)?, &|_| true)
+        self.entry.load(ready.scenario().with_file(file)?)
     }
 
     /// Fails if the runs have found nothing only because too little has happened in them.

@@ -1,8 +1,9 @@
 //! What a cluster of actors looks like from the outside: its roles, its requests and its times.
 
 use crate::requests::OF_STORE;
+use splitbrain_core::node::actor::FailureLimit;
 use splitbrain_core::node::external::Operations;
-use splitbrain_core::node::{Harness, Nanos, NodeId};
+use splitbrain_core::node::{Harness, Leaders, Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -23,8 +24,12 @@ pub(crate) struct Shape {
     pub roles: Vec<Role>,
     /// The roles that clients ask. Empty if they ask all nodes.
     pub asked: Vec<&'static str>,
-    /// What every command says about the design.
-    pub warnings: Vec<String>,
+    /// For all nodes or for those of a role, the number that may crash in a run.
+    pub failures: Vec<(Option<&'static str>, u32)>,
+    /// Whether a node can have one of the roles that lead.
+    pub has_leaders: bool,
+    /// Whether properties look at the requests and their answers.
+    pub keeps_history: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -43,7 +48,9 @@ impl Default for Shape {
             own_requests: Vec::new(),
             roles: Vec::new(),
             asked: Vec::new(),
-            warnings: Vec::new(),
+            failures: Vec::new(),
+            has_leaders: false,
+            keeps_history: false,
         }
     }
 }
@@ -97,8 +104,17 @@ impl Shape {
         abilities.tours_kinds = true;
         abilities.entry_nodes = self.asked.iter().flat_map(|role| self.nodes_of(role, nodes)).flatten().collect();
         abilities.unused_checks.extend((!self.has_store).then_some("linearizable"));
-        abilities.warnings.clone_from(&self.warnings);
+        harness.leaders = self.has_leaders.then(|| Leaders::elected(nodes));
+        harness.terms_can_fall = self.has_leaders;
         harness
+    }
+
+    pub fn failure_limits(&self, nodes: u32) -> Vec<FailureLimit> {
+        let limit = |&(role, most): &(Option<&str>, u32)| {
+            let nodes = NodeId::all(nodes).filter(|node| role.is_none() || role == self.role_of(*node)).collect();
+            FailureLimit { nodes, most }
+        };
+        self.failures.iter().map(limit).collect()
     }
 
     /// Checks the names, and that the roles add up to the usual number of nodes.

@@ -1,7 +1,7 @@
 //! The family's part of a story: the state with which each actor restarts.
 
 use crate::Actor;
-use crate::family::{Actors, Copied, Source};
+use crate::family::{Actors, Copied, Fact, Source};
 use crate::view::shortened;
 use splitbrain_core::node::{NodeId, SortedSet};
 use splitbrain_core::spec::oracle::Observed;
@@ -25,11 +25,13 @@ impl<A: Actor> Narrator<Actors<A>> for ActorStory {
     fn observe(&mut self, now: Moment, seen: &Observed<Actors<A>>) {
         match seen {
             Observed::Crashed(node) => _ = self.crashed.insert(*node),
-            Observed::Fact(node, Copied { actor, from: Source::Start(_) }) if self.crashed.contains(node) => {
+            Observed::Fact(node, Fact::Copied(Copied { actor, from: Source::Start(_) }))
+                if self.crashed.contains(node) =>
+            {
                 let state = shortened(actor, STATE_MAX);
                 self.restarts.push(Sentence::event(now, format!("{node} restarts as {state}")));
             }
-            Observed::Fact(_, Copied { from: Source::Disk, .. }) => self.saves += 1,
+            Observed::Fact(_, Fact::Copied(Copied { from: Source::Disk, .. })) => self.saves += 1,
             _ => {}
         }
     }

@@ -146,6 +146,7 @@ fn every_kind_must_be_served_unless_a_test_says_otherwise() {
 
     shop(Some(10)).sweep();
     failure(shop(Some(2000)).try_sweep(), FailureKind::Vacuous, None);
+    failure(shop(Some(2000)).try_hunt(), FailureKind::Vacuous, None);
     failure(shop(None).try_sweep(), FailureKind::Stalled, None);
     shop(None).set("expect.except", r#"["every-kind-served"]"#).sweep();
 }

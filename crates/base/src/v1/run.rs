@@ -187,7 +187,8 @@ impl<O: Clone> Steps<O> {
     where
         N: Node<Family: FamilySpec<Op = O>>,
     {
-        let (outcome, steps) = self.steps.play(kept, Playing { record, is_loose: false }, Blueprint::of::<N>(config));
+        let (outcome, steps) =
+            self.steps.play(kept, Playing { record, ..Playing::default() }, Blueprint::of::<N>(config));
         Played { outcome: Outcome::of(outcome), steps }
     }
 }

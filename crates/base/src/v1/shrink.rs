@@ -35,7 +35,7 @@ pub struct Failure {
     pub is_external: bool,
 }
 
-convert_struct!(Failure = inner::Failure { steps, time, reason, evidence, is_external; file; is_design });
+convert_struct!(Failure = inner::Failure { steps, time, reason, evidence, is_external; file; is_design, assumes });
 
 impl Failure {
     /// Returns the seed from which the scenario fails.

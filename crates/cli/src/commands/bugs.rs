@@ -7,7 +7,7 @@ use crate::shared::open::candidates;
 use crate::shared::output::{Failure, print, print_data, print_json};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::Failing;
+use crate::shared::smallest::shrink;
 use crate::shared::workers::workers;
 use serde_json::json;
 use splitbrain_core::node::{Feature, PlantedBug};
@@ -16,6 +16,7 @@ use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::bugs::{Row, csv, head, line};
+use splitbrain_report::smallest::Failing;
 use splitbrain_scenario::SeedRange;
 use splitbrain_search::hunt::{Method, hunt};
 
@@ -140,7 +141,7 @@ fn measure(catalog: &Catalog, entry: &Entry, bug: &PlantedBug, args: &BugsArgs) 
                 row.found_by.push(found.reason.check.clone());
             }
             if shrinks && row.steps.is_none() {
-                let shrunk = Failing::of(entry, found.drawn.scenario(), found.seed).map(|it| it.shrink(true, true));
+                let shrunk = Failing::of(entry, found.drawn.scenario(), found.seed).map(|it| shrink(it, true, true));
                 row.steps = shrunk.map(|shrunk| shrunk.steps());
             }
         }

@@ -2,7 +2,7 @@
 
 use crate::args::ExploreArgs;
 use crate::shared::catalog::Catalog;
-use crate::shared::output::{Failure, print, print_json, say};
+use crate::shared::output::{Failure, print, print_json, say, warn_once};
 use crate::shared::progress::Progress;
 use crate::shared::provenance::stamped;
 use crate::shared::signals::{EXIT_CODE, listen};
@@ -33,6 +33,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
 
     let explored = explored?;
     crate::shared::scripts::warn_if_edited(&scenario);
+    explored.findings.review.doubts.iter().cloned().for_each(warn_once);
     let mut kept = scenario.file.expect.clone();
     kept.forget_as_written();
     set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
@@ -57,6 +58,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
             "note: {} is safe only if messages arrive in time, and the search ignores time",
             scenario.file.protocol
         ));
+    }
+    if explored.findings.reads_clock {
+        say("note: a node reads its clock, which stands still in this search although timers fire: use `hunt`");
     }
     if let Some(path) = &args.out {
         match counterexample(&scenario, &explored.exploration) {

@@ -11,9 +11,9 @@ use crate::shared::control::Searcher;
 use crate::shared::doing::doing;
 use crate::shared::open::{Opened, candidates};
 use crate::shared::output::{Failure, print, print_json, print_report, say, warn_once};
-use crate::shared::progress::deadline;
+use crate::shared::progress::{Progress, deadline};
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{Failing, Shrunk, as_json, show, write};
+use crate::shared::smallest::{as_json, show, write};
 use crate::shared::workers::{Workers, workers};
 use budget::{Budget, watch};
 use coverage::CoverageFile;
@@ -26,11 +26,10 @@ use splitbrain_registry::Entry;
 use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::{command, quoted_path};
+use splitbrain_report::smallest::Shrunk;
 use splitbrain_results::jobs::Nightly;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind, plans};
-use splitbrain_search::hunt::{
-    Candidate, Covered, ForServers, Found, Hunt, Search, Similar, Stop, plainer_failure, shorter_failure,
-};
+use splitbrain_search::hunt::{Candidate, Covered, EXPLORE, ForServers, Found, Hunt, Search, Stop};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
 
@@ -79,6 +78,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
 
     session.sync()?;
     warn_of_snapshots(&hunted);
+    hunted.review.doubts.iter().cloned().for_each(warn_once);
 
     if is_shard {
         hunted.filed = known.look_up(&hunted);
@@ -132,7 +132,7 @@ fn command_of(scenario: &Scenario, args: &HuntArgs, Budget { seeds, time }: Budg
 
 fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry) -> Result<(), Failure> {
     let bad = |why: String| Err(Failure::Bad(format!("--skip-plan: {why}")));
-    let names: Vec<&str> = plans().iter().map(|plan| plan.name).collect();
+    let names: Vec<&str> = plans().iter().map(|plan| plan.name).chain([EXPLORE]).collect();
     let skipped = Vec::from_iter(skipped.iter().map(|name| name.to_ascii_lowercase()));
     for name in &skipped {
         if !names.contains(&name.as_str()) {
@@ -207,20 +207,6 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
     hunted.found.iter().map(seen).collect()
 }
 
-/// Shrinks a failure, or a shorter run that has it. If the result needs an optional feature, prefers another run that
-/// does not.
-fn smallest(entry: &Entry, candidates: &[Candidate], found: &Found, quiet: bool) -> Option<Shrunk> {
-    let failing = |Similar { drawn, seed }| Failing::of(entry, drawn.scenario(), seed);
-    let first = Failing::of(entry, found.drawn.scenario(), found.seed)?;
-    let shrunk = match shorter_failure(candidates, found, first.steps()).and_then(failing) {
-        Some(shorter) => first.shrink_other(shorter, quiet),
-        None => first.shrink(true, quiet),
-    };
-
-    let plainer = plainer_failure(candidates, found, shrunk.file(), shrunk.steps()).and_then(failing);
-    Some(shrunk.unless_plainer(plainer.map(|plainer| plainer.shrink(true, quiet))))
-}
-
 /// Prints the report, and shrinks the first new one.
 fn report(
     (opened, search): (&Opened, &Search),
@@ -257,7 +243,10 @@ fn report(
             print(&joined(["", "shrunk", ""]))?;
         }
         let drawn = found.drawn.scenario();
-        let shrunk = pool.install(|| smallest(entry, candidates, found, quiet));
+        let shrunk = pool.install(|| {
+            let mut progress = Progress::new(quiet);
+            Shrunk::of_hunt(entry, candidates, found, &mut |line| progress.say(line))
+        });
         let shrunk = shrunk.ok_or_else(|| Failure::Internal(format!("seed {} failed only once", found.seed)))?;
         match &mut json {
             Some(json) => {

@@ -72,6 +72,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let is_whole = !interrupt::is_set();
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
     warn_of_former_machines(&scenario, &finished);
+    crate::shared::scripts::warn_of_slips(&*ready, seed);
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }
@@ -97,11 +98,15 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let code = compared.map_or(code, worse);
     if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
         let folder = write_all(folder, &*ready, &scenario, seed, (&finished, &account), continued)?;
-        if !quiet {
-            say(&format!("written to {}", folder.display()));
-        }
+        say_unless(quiet, &format!("written to {}", folder.display()));
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+fn say_unless(quiet: bool, text: &str) {
+    if !quiet {
+        say(text);
+    }
 }
 
 /// Only a report for people has the reasons, which take further runs.

@@ -7,11 +7,12 @@ use crate::shared::open::{Opened, check_schedule, failing_seed, no_seed_for_a_sc
 use crate::shared::output::{Failure, print, print_json, print_report};
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{Failing, as_json, show, write};
+use crate::shared::smallest::{as_json, show, shrink, write};
 use crate::shared::workers::workers;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::command;
+use splitbrain_report::smallest::Failing;
 
 pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -27,7 +28,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     if !args.json {
         print(&joined([&command, ""]))?;
     }
-    let shrunk = pool.install(|| Some(Failing::of(entry, &scenario, seed)?.shrink(!args.no_schedule, quiet)));
+    let shrunk = pool.install(|| Some(shrink(Failing::of(entry, &scenario, seed)?, !args.no_schedule, quiet)));
     drop(listening);
     let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
     let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;

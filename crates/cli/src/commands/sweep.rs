@@ -11,7 +11,7 @@ use crate::shared::open::{Opened, open};
 use crate::shared::output::{Failure, print, print_data, print_report, reader_has_gone};
 use crate::shared::progress::{Progress, deadline};
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{Failing, show};
+use crate::shared::smallest::{show, shrink};
 use crate::shared::vary::combinations;
 use crate::shared::workers::{threads, workers};
 use crate::shared::write::{NewFile, write_files};
@@ -19,6 +19,7 @@ use crash_points::crash_everywhere;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
+use splitbrain_report::smallest::Failing;
 use splitbrain_report::{compare, json::ENGINE, junit, measured, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
@@ -78,6 +79,7 @@ fn report_all(
         if session.lacks_seeds() {
             return session.report_missing(None);
         }
+        crate::shared::scripts::warn_of_slips(&*swept.opened.ready, swept.seeds(args).first);
         worst = worse(worst, print_one(swept, args, &report, compared.as_ref())?);
         after(&swept.opened, &report, files, args, quiet)?;
         reports.push((swept.name(), report));
@@ -294,7 +296,7 @@ fn after(
         let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
         let scenario = drawn.as_ref().map_or(&opened.scenario, |drawn| drawn.scenario());
         // A seed can also fail because nothing happened, which leaves nothing to shrink.
-        if let Some(shrunk) = pool.install(|| Some(Failing::of(opened.entry, scenario, seed)?.shrink(true, quiet))) {
+        if let Some(shrunk) = pool.install(|| Some(shrink(Failing::of(opened.entry, scenario, seed)?, true, quiet))) {
             print(&joined([String::new(), format!("shrunk from seed {seed}"), String::new()]))?;
             show(scenario, &shrunk, None)?;
         }

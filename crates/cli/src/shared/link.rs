@@ -5,7 +5,7 @@ use serde::Deserialize;
 use splitbrain_registry::{Entry, find, scenario_text};
 use splitbrain_report::link::unpack;
 use splitbrain_scenario::{LINK_MARK, Scenario, ScenarioError, Seed};
-use splitbrain_search::branches::branches;
+use splitbrain_search::branches::shown;
 
 /// The name of a link in errors.
 pub(crate) const ORIGIN: &str = "link";
@@ -57,7 +57,7 @@ pub(crate) fn read(entries: &[Entry], link: &str) -> Result<Linked, ScenarioErro
         "" => scenario.file.seeds_to_run().first,
         text => text.parse::<Seed>().map_err(wrong)?.0,
     };
-    let mut branches = branches(entry, scenario, seed)?;
+    let mut branches = shown(entry, scenario, seed)?;
     let last = branches.restore(&start.interventions).map_err(wrong)?;
     let doubt = match start.digest {
         Some(stored) => (branches.run(last).map_err(wrong)?.digest != stored).then_some(Doubt::Differs),

@@ -9,6 +9,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::run::command;
+use splitbrain_report::smallest::as_if_read;
 use splitbrain_scenario::swarm::Swarm;
 use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seed, Seeded};
 use splitbrain_search::first::first;
@@ -145,12 +146,6 @@ pub(crate) fn chosen_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> {
 /// Checks a changed scenario like one from a file, and prepares it.
 pub(crate) fn load(entry: &Entry, scenario: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
     entry.load(as_if_read(scenario, file)?).ok()
-}
-
-/// Returns a changed scenario as it is after it was written to a file, which forgets how it has come about.
-pub(crate) fn as_if_read(scenario: &Scenario, file: &ScenarioFile) -> Option<Scenario> {
-    let text = file.to_json().ok()?.to_string();
-    Scenario::parse(&text, &scenario.origin, &[]).ok()
 }
 
 /// Rejects a seed for a schedule, because a schedule leaves nothing to chance.

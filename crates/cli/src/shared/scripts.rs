@@ -1,11 +1,12 @@
-//! Compares the script that a stored run carries with the file that it came from.
+//! Warns of the slips in a script, and compares the one that a stored run carries with the file that it came from.
 
 use crate::shared::link::is_link;
 use crate::shared::output::warn_once;
 use serde_json::{Value, json};
+use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
-use splitbrain_scenario::{Scenario, json_of};
+use splitbrain_scenario::{Runnable, Scenario, json_of};
 use std::path::Path;
 
 /// Returns the script as it is now: at its recorded path, or else next to the stored run.
@@ -28,6 +29,16 @@ pub(crate) fn warn_if_edited(scenario: &Scenario) {
             now.file
         ));
     }
+}
+
+/// Warns of the fields that the runs of a scenario have read in vain. If it has not run itself, it runs from `seed`.
+pub(crate) fn warn_of_slips(ready: &dyn Runnable, seed: u64) {
+    let harness = ready.harness();
+    let Some(watcher) = harness.watcher().filter(|_| !interrupt::is_set()) else { return };
+    if watcher.usage().is_empty() {
+        ready.run(seed, false);
+    }
+    watcher.slips(&watcher.usage(), ready.scenario().file.nodes).into_iter().for_each(warn_once);
 }
 
 /// A stored run that `replay` has brought up to date.

@@ -1,191 +1,27 @@
-//! Finds and reports the smallest form of a failing run, for every command that shrinks.
+//! Prints and writes the smallest form of a failing run.
 
-use crate::shared::open::as_if_read;
 use crate::shared::output::{Failure, print, print_report, warn_once};
 use crate::shared::progress::Progress;
 use crate::shared::provenance::stamped;
 use crate::shared::write::{NewFile, write_files};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::observe::trace::Recording;
-use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
-use splitbrain_report::correction::Correction;
-use splitbrain_report::run::{command, program, quoted_path, required};
-use splitbrain_report::told::Teller;
-use splitbrain_report::why::Explanation;
-use splitbrain_report::{scenario::text, shrunk, story, table::count, table::number};
-use splitbrain_scenario::design::PACE;
-use splitbrain_scenario::{Expect, RunOptions, Runnable, Scenario, ScenarioFile};
-use splitbrain_search::shrink::{
-    Failure as Found, Load, Part, Phase, Schedule, first_failure, freeze_faults, parts, shrink_settings, shrink_timed,
-    smallest_schedule,
-};
+use splitbrain_report::run::{command, program, quoted_path};
+use splitbrain_report::scenario::text;
+use splitbrain_report::smallest::{Failing, Shrunk, concise};
+use splitbrain_scenario::Scenario;
 use std::path::{Path, PathBuf};
 
-/// The maximum number of lines about steps. Two screens then hold the whole report.
-const LINES_MAX: usize = 90;
-/// The same for a timeline of faults and operations, which is long if nothing could be removed.
-const TIMELINE_MAX: usize = 60;
-
-/// The smallest run so far.
-struct Smallest {
-    file: ScenarioFile,
-    steps: u64,
-    evidence: String,
-    /// Whether it is a schedule of which each step is needed.
-    is_minimal: bool,
-    /// The steps in words.
-    story: Vec<String>,
-    /// The parts of the scenario, if only that was simplified.
-    parts: Vec<Part>,
-    /// The faults and operations of real servers.
-    timeline: Vec<String>,
-    /// The run without its repetitions, if only the scenario was simplified.
-    condensed: Option<(Recording, Explanation)>,
-    /// The other names of nodes.
-    aliases: Option<String>,
-    /// What the violated check requires, and the settings that the failure needs.
-    notes: Vec<String>,
-}
-
-impl Smallest {
-    fn of(Found { mut file, steps, evidence, reason, .. }: Found) -> Self {
-        if reason.is_stall() {
-            file.expect.stalls = file.expect.stalls.take().or_else(|| phrase(&evidence));
-        }
-        let (parts, timeline) = Default::default();
-        Smallest {
-            file,
-            steps,
-            evidence,
-            is_minimal: false,
-            story: Vec::new(),
-            parts,
-            timeline,
-            condensed: None,
-            aliases: None,
-            notes: Vec::new(),
-        }
-    }
-
-    /// Returns the lengths of the prefix and of the cycle, if the run ends in one.
-    fn lasso(&self) -> Option<(usize, usize)> {
-        let (_, explanation) = self.condensed.as_ref()?;
-        Some((explanation.steps.len(), explanation.cycle.as_ref()?.len()))
-    }
-}
-
-/// A failing run and its smallest form.
-pub(crate) struct Shrunk {
-    failed: Found,
-    smallest: Smallest,
-}
-
-impl Shrunk {
-    /// Returns what the smallest scenario expects.
-    pub fn expectations(&self) -> &Expect {
-        &self.smallest.file.expect
-    }
-
-    /// Returns the smallest scenario.
-    pub fn file(&self) -> &ScenarioFile {
-        &self.smallest.file
-    }
-
-    /// Takes the result for a run with fewer features instead, unless that is more than twice as long.
-    pub fn unless_plainer(self, plainer: Option<Shrunk>) -> Shrunk {
-        let is_plainer =
-            |it: &Shrunk| it.file().schedule.is_some() && it.file().config.len() <= self.file().config.len();
-        let plainer = plainer.filter(|it| is_plainer(it) && it.steps() <= 2 * self.steps());
-        Shrunk { failed: self.failed, smallest: plainer.map_or(self.smallest, |plainer| plainer.smallest) }
-    }
-
-    /// Returns the number of steps that remain. For a stall, these are its prefix and one round of its cycle.
-    pub fn steps(&self) -> u64 {
-        self.smallest.lasso().map_or(self.smallest.steps, |(prefix, cycle)| (prefix + cycle) as u64)
-    }
-}
-
-/// A run that fails.
-pub(crate) struct Failing<'e> {
-    entry: &'e Entry,
-    scenario: Scenario,
-    failed: Found,
-}
-
-impl<'e> Failing<'e> {
-    /// Returns `None` if the run from `seed` does not fail.
-    pub fn of(entry: &'e Entry, scenario: &Scenario, seed: u64) -> Option<Self> {
-        let read = as_if_read(scenario, &scenario.file)?;
-        let failed = first_failure(&|file| loaded(entry, &read, file), &scenario.file, seed)?;
-        Some(Failing { entry, scenario: read, failed })
-    }
-
-    pub fn steps(&self) -> u64 {
-        self.failed.steps
-    }
-
-    /// Shrinks another run with the same failure in its place.
-    pub fn shrink_other(self, other: Failing, quiet: bool) -> Shrunk {
-        Shrunk { failed: self.failed, ..other.shrink(true, quiet) }
-    }
-
-    pub fn shrink(self, by_steps: bool, quiet: bool) -> Shrunk {
-        let Failing { entry, scenario, mut failed } = self;
-        let load = |file: &ScenarioFile| loaded(entry, &scenario, file);
-        let mut start = failed.clone();
-
-        // The size of a schedule is that of its lines, before and after.
-        let ready = failed.file.schedule.as_ref().and_then(|_| load(&failed.file));
-        failed.steps = ready.and_then(|ready| Some(ready.steps(0).ok()?.count() as u64)).unwrap_or(failed.steps);
-
-        start.file.expect = expecting(&failed.file.expect, &failed).into();
-        let mut progress = Progress::new(quiet);
-        let mut smallest = shrink(&load, start, by_steps, &mut progress);
-        smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
-        smallest.notes.extend(required(entry, &failed.reason.check));
-        if load(&smallest.file).is_some_and(|ready| ready.kind().varies_config) {
-            drop_needless_settings(&load, &mut smallest.file);
-            let settings = shrunk::settings(&smallest.file);
-            smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
-        }
-        smallest.story = told(&load, &smallest, entry);
-        progress.clear();
-        Shrunk { failed, smallest }
-    }
-}
-
-fn loaded(entry: &Entry, original: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
-    entry.load(original.with_file(file.clone()).ok()?).ok()
-}
-
-/// Removes the keys of `config` without which the run is exactly the same. That must also hold for correct nodes,
-/// because a planted bug may be to ignore a key.
-fn drop_needless_settings(load: &Load, file: &mut ScenarioFile) {
-    let run = |file: &ScenarioFile| {
-        let summary = load(file)?.run(file.seeds_to_run().first, false).summary;
-        Some((summary.digest, summary.ending))
-    };
-    let result = |file: &ScenarioFile| {
-        let correct = file.without_bugs().map(|correct| ScenarioFile { lenient: file.schedule.is_some(), ..correct });
-        Some((run(file)?, correct.as_ref().and_then(run)))
-    };
-    let Some(wanted) = result(file).filter(|_| !interrupt::is_set()) else { return };
-
-    for key in file.config.clone().keys() {
-        let mut fewer = file.clone();
-        fewer.config.remove(key);
-        if result(&fewer).as_ref() == Some(&wanted) {
-            *file = fewer;
-        }
-    }
+/// Shrinks a run, and shows the progress on a terminal.
+pub(crate) fn shrink(failing: Failing, by_steps: bool, quiet: bool) -> Shrunk {
+    let mut progress = Progress::new(quiet);
+    failing.shrink(by_steps, &mut |line| progress.say(line))
 }
 
 /// Prints a shrunk run, writes it to a file, and prints the commands for that file.
 pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> Result<(), Failure> {
-    print_report(&report(&shrunk.failed, &shrunk.smallest))?;
+    print_report(&shrunk.text())?;
 
     let usual = usual_path(scenario, shrunk);
     let path = out.unwrap_or(&usual);
@@ -193,7 +29,7 @@ pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> 
         // Nobody has asked for this file, so it must not change the exit code.
         Err(why) if out.is_none() => {
             warn_once(format!("{why}; --out chooses another file"));
-            return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.failed.seed()))]));
+            return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.original().seed()))]));
         }
         written => written?,
     }
@@ -209,189 +45,20 @@ pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> 
 
 /// Returns a path that depends on the content, so that one failure never replaces another.
 fn usual_path(scenario: &Scenario, shrunk: &Shrunk) -> PathBuf {
-    let fingerprint = Digest::fingerprint(&json!(shrunk.smallest.file).to_string()) as u32;
-    let name = format!("{}-{}", scenario.file.protocol, shrunk.failed.reason.check);
+    let fingerprint = Digest::fingerprint(&json!(shrunk.file()).to_string()) as u32;
+    let name = format!("{}-{}", scenario.file.protocol, shrunk.original().reason.check);
     let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
     Path::new("output/shrunk").join(format!("{name}-{fingerprint:08x}.json"))
 }
 
 /// Writes a shrunk run as a scenario.
 pub(crate) fn write(scenario: &Scenario, shrunk: &Shrunk, path: &Path) -> Result<(), Failure> {
-    write_files(&[NewFile::data(path.to_owned(), &text(&concise(scenario, shrunk)))])
+    write_files(&[NewFile::data(path.to_owned(), &text(&stamped(concise(scenario, shrunk))))])
 }
 
 /// Describes a shrunk run as JSON, with the scenario that repeats it.
 pub(crate) fn as_json(scenario: &Scenario, shrunk: &Shrunk) -> Value {
-    let Shrunk { failed, smallest } = shrunk;
-    json!({
-        "check": failed.reason.check,
-        "evidence": smallest.evidence,
-        "steps_before": failed.steps,
-        "steps": smallest.steps,
-        "prefix": smallest.lasso().map(|(prefix, _)| prefix),
-        "cycle": smallest.lasso().map(|(_, cycle)| cycle),
-        "minimal": smallest.is_minimal,
-        "interrupted": interrupt::is_set(),
-        "file": concise(scenario, shrunk),
-    })
-}
-
-/// Returns the expectation that the run fails as it does.
-fn expecting(expect: &Expect, found: &Found) -> Expect {
-    let (violates, stalls) = match found.reason.is_stall() {
-        true => (None, expect.stalls.clone()),
-        false => (Some(found.reason.check.clone()), None),
-    };
-    Expect { violates, stalls, reaches: Vec::new(), ..expect.clone() }
-}
-
-/// Returns the longest phrase of a reason that contains no names and numbers.
-fn phrase(evidence: &str) -> Option<String> {
-    let words: Vec<&str> = evidence.split(' ').collect();
-    let phrases = words.split(|word| !word.chars().all(char::is_alphabetic)).map(|phrase| phrase.join(" "));
-    phrases.max_by_key(String::len).filter(|phrase| !phrase.is_empty())
-}
-
-fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) -> Smallest {
-    let interrupted = interrupt::flag();
-    if start.file.schedule.is_none() && load(&start.file).is_some_and(|ready| ready.kind().shrinks_by_time) {
-        return with_fixed_times(load, start, progress);
-    }
-
-    let may_be_schedule = by_steps && !start.reason.is_stall();
-    let as_schedule = |found: &Found, progress: &mut Progress| {
-        let Schedule { failure, all_needed } = smallest_schedule(load, found, interrupted, &mut |phase| {
-            progress.say(&match phase {
-                Phase::Steps(left) => format!("removing steps: {} left", number(left as u64)),
-                Phase::Seeds(steps) => format!("trying simpler runs: {}", count(steps as u64, "step")),
-                Phase::Settings(steps) => format!("removing settings: {}", count(steps as u64, "step")),
-            });
-        })?;
-        Some(Smallest { is_minimal: all_needed, ..Smallest::of(failure) })
-    };
-    if let Some(smallest) = may_be_schedule.then(|| as_schedule(&start, progress)).flatten() {
-        return smallest;
-    }
-
-    let simple = match start.file.schedule {
-        Some(_) => start,
-        None => shrink_settings(load, start, interrupted, |found| {
-            progress.say(&format!("simplifying the scenario: {}", shrunk::size(&found.file, found.steps)));
-        }),
-    };
-
-    // The simpler run may no longer depend on time.
-    may_be_schedule.then(|| as_schedule(&simple, progress)).flatten().unwrap_or_else(|| {
-        let simple = freeze_faults(load, simple, interrupted);
-        let parts = if interrupt::is_set() { Vec::new() } else { parts(load, &simple) };
-        Smallest { parts, condensed: condensed(load, &simple), ..Smallest::of(simple) }
-    })
-}
-
-fn condensed(load: &Load, found: &Found) -> Option<(Recording, Explanation)> {
-    let options = RunOptions { words: true, ..RunOptions::recording(true) };
-    let finished = load(&found.file).filter(|_| !interrupt::is_set())?.run_with(found.seed(), options);
-    let explanation = Explanation::by_condensing(&finished, finished.recording.as_ref()?, &found.reason.check);
-    Some((finished.recording?, explanation))
-}
-
-/// Returns the steps of the smallest run in words, with their headings.
-fn told(load: &Load, smallest: &Smallest, entry: &Entry) -> Vec<String> {
-    let nodes = smallest.file.nodes;
-    if let Some((recording, explanation)) = &smallest.condensed {
-        let teller = Teller::of(recording, None);
-        let roles = if explanation.cycle.is_none() { ", and the last changes of roles" } else { "" };
-        let cycle = explanation.lines_of_cycle(recording);
-        let cycle = cycle.map(|cycle| story::text(&teller, &cycle, nodes, entry.bugs, LINES_MAX / 3));
-        let room = LINES_MAX.saturating_sub(cycle.as_ref().map_or(0, Vec::len));
-
-        let mut lines = vec![format!("steps      the faults, the first step of each kind{roles}")];
-        lines.extend(story::text(&teller, &explanation.lines(recording), nodes, entry.bugs, room));
-        lines.extend(cycle.iter().map(|_| format!("cycle      {}", explanation.about_cycle())));
-        lines.extend(cycle.into_iter().flatten());
-        return lines;
-    }
-
-    let Some(ready) = smallest.file.schedule.as_ref().and_then(|_| load(&smallest.file)) else { return Vec::new() };
-    let Some(recording) = ready.run(0, true).recording else { return Vec::new() };
-    let lines: Vec<_> = recording.lines.iter().collect();
-    let correction = Correction::of_schedule(&*ready, &recording);
-    let story = story::text(&Teller::of(&recording, correction.as_ref()), &lines, nodes, entry.bugs, LINES_MAX);
-    [vec!["steps".to_owned()], story].concat()
-}
-
-fn with_fixed_times(load: &Load, start: Found, progress: &mut Progress) -> Smallest {
-    let simple = shrink_timed(load, start, interrupt::flag(), &mut |found| {
-        progress.say(&format!("removing faults and operations: {}", shrunk::size(&found.file, found.steps)));
-    });
-    let recording = load(&simple.file).and_then(|ready| ready.run(simple.seed(), true).recording);
-    let timeline = recording.as_ref().map(shrunk::timeline).unwrap_or_default();
-    Smallest { timeline, ..Smallest::of(simple) }
-}
-
-fn report(failed: &Found, smallest: &Smallest) -> String {
-    let check = &failed.reason.check;
-    let verdict = if failed.reason.is_stall() { check.clone() } else { format!("violated {check}") };
-    let mut lines = vec![
-        format!("verdict    {verdict}: {}", smallest.evidence),
-        format!("before     {}", shrunk::size(&failed.file, failed.steps)),
-        format!("now        {}", shrunk::size(&smallest.file, smallest.steps)),
-    ];
-    if smallest.is_minimal {
-        lines.push("           without any one of these steps, the violation disappears".to_owned());
-    }
-    if let Some((prefix, cycle @ 1..)) = smallest.lasso() {
-        lines.push(format!(
-            "           without repetitions: a prefix of {}, and a cycle of {cycle}",
-            count(prefix as u64, "step")
-        ));
-    }
-    lines.extend(smallest.notes.iter().cloned());
-    lines.extend(smallest.aliases.iter().map(|aliases| format!("names      {aliases}")));
-
-    lines.extend(smallest.story.iter().cloned());
-    if !smallest.timeline.is_empty() {
-        lines.extend(section("timeline", &smallest.timeline, TIMELINE_MAX));
-    }
-    lines.extend(shrunk::parts(&smallest.parts));
-    lines.push(String::new());
-    joined(lines)
-}
-
-/// Returns the last lines of a story, below a label.
-fn section(label: &str, story: &[String], most: usize) -> Vec<String> {
-    let hidden = story.len().saturating_sub(most);
-    let earlier = count(hidden as u64, "earlier line");
-    let heading = if hidden > 0 { format!("{label:11}{earlier} not shown") } else { label.to_owned() };
-    [&[heading], &story[hidden..]].concat()
-}
-
-/// Returns the scenario as JSON, without values that are the defaults.
-fn concise(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk) -> Value {
-    let mut file = smallest.file.clone();
-    let check = file.expect.violates.as_deref().map_or("stalls".to_owned(), |name| format!("violates {name}"));
-    let what = if file.schedule.is_some() { "schedule" } else { "scenario" };
-    file.about = format!("The smallest {what} found that {check}, shrunk from {}", scenario.id);
-    let bare = ScenarioFile::from_json(&json!({ "about": "", "protocol": "", "nodes": 0 }));
-    match (file.to_json(), bare.and_then(|bare| bare.to_json())) {
-        (Ok(Value::Object(file)), Ok(Value::Object(mut default))) => {
-            // Scripts read which checks count.
-            default["expect"]["holds"] = Value::Null;
-            // A design has its own defaults for these, unless a schedule decides.
-            for key in PACE.into_iter().filter(|_| failed.is_design && smallest.file.schedule.is_none()) {
-                default["workload"][key] = Value::Null;
-            }
-            stamped(Value::Object(without_defaults(file, &default)))
-        }
-        (file, _) => file.unwrap_or_default(),
-    }
-}
-
-fn without_defaults(file: Map<String, Value>, default: &Map<String, Value>) -> Map<String, Value> {
-    let kept = file.into_iter().filter(|(key, value)| default.get(key) != Some(value));
-    let inner = |(key, value): (String, Value)| match (value, default.get(&key)) {
-        (Value::Object(inner), Some(Value::Object(default))) => (key, Value::Object(without_defaults(inner, default))),
-        (value, _) => (key, value),
-    };
-    kept.map(inner).collect()
+    let mut json = shrunk.json();
+    json["file"] = stamped(concise(scenario, shrunk));
+    json
 }

@@ -76,6 +76,12 @@ pub struct Harness {
 }
 
 impl Harness {
+    /// Returns what observes the names in the code of the nodes, if no compiler has checked them.
+    #[doc(hidden)]
+    pub fn watcher(&self) -> Option<&dyn super::actor::Watcher> {
+        Some(&*self.design.as_ref()?.watch.as_ref()?.0)
+    }
+
     /// Returns the faults that the nodes rule out.
     #[doc(hidden)]
     pub fn assumptions(&self) -> super::actor::Assumptions {

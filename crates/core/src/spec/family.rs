@@ -118,6 +118,10 @@ pub enum Leadership {
     Ends(u64),
 }
 
+/// The term of a leader whose protocol does not tell it. The later of two such leaders counts as the successor.
+#[doc(hidden)]
+pub const UNKNOWN_TERM: u64 = u64::MAX;
+
 /// What a fact says about a wait for the decision of others, such as that of a participant in a transaction.
 ///
 /// The two numbers are a key. It identifies who is waiting and for what. Only the first fact with a key counts. If
@@ -195,6 +199,9 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     const HAS_DOUBTS: bool = false;
     /// Whether the oracle uses [`CheckResults::time`](crate::spec::oracle::CheckResults::time).
     const READS_TIME: bool = false;
+    /// Whether its evidence names steps by their numbers.
+    #[doc(hidden)]
+    const READS_STEPS: bool = false;
     /// The facts that named plans of faults react to. A plan that needs a missing one does not support the family.
     const FACT_ROLES: FactRoles = FactRoles { append: None, promise: None, lead: None, suspect: None };
 

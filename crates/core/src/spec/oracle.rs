@@ -237,6 +237,8 @@ pub struct CheckResults {
     /// The names of all checks that are disabled, also of those that are no invariants.
     except: Vec<String>,
     time: Option<Time>,
+    /// The number of the current step, if the family asks for it and a run numbers its steps.
+    step: Option<u64>,
     /// The results for [`CheckResults::nested`], which are too expensive to create for each event.
     nested: Option<Box<CheckResults>>,
 }

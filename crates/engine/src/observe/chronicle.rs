@@ -4,7 +4,7 @@ mod transfers;
 
 use crate::observe::story::{Disruption, Story};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
-use splitbrain_core::spec::family::Leadership;
+use splitbrain_core::spec::family::{Leadership, UNKNOWN_TERM};
 use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
 use transfers::Transfer;
 
@@ -240,7 +240,8 @@ fn tell_term(period: &Period<Term>, has_groups: bool) -> Sentence {
     let Term { leader, group, number, replaced } = period.what;
     let group = group.filter(|_| has_groups).map_or(String::new(), |group| format!(" g{group}"));
 
-    let mut sentence = period.lasting(&format!("{leader} leads{group} in term {number}"));
+    let term = if number == UNKNOWN_TERM { String::new() } else { format!(" in term {number}") };
+    let mut sentence = period.lasting(&format!("{leader} leads{group}{term}"));
     if let Some(replaced) = replaced {
         sentence.text += &format!(", unaware that it is replaced at {replaced}");
     }

@@ -1,10 +1,12 @@
 //! Runs a schedule. Only the events in its lines occur.
 
+mod calm;
 mod delivery;
 mod names;
 mod origins;
 mod transport;
 
+pub use calm::Calm;
 pub(in crate::run) use origins::{Origin, Origins};
 
 use crate::clients::scripted::PlayedClients;

@@ -10,10 +10,10 @@
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyOp, AnyOutcome, Blueprint};
 use crate::run::schedule::{Line, ScheduleStep};
-use crate::run::scripted::{Needs, Origin, Origins, Script, ScriptedRun, play_with};
+use crate::run::scripted::{Calm, Needs, Origin, Origins, Script, ScriptedRun, play_with};
 use splitbrain_core::compact::{CompactSort, Lookup};
-use splitbrain_core::node::{Choices, Nanos, NodeId, RequestId};
-use std::collections::BTreeMap;
+use splitbrain_core::node::{Choices, Nanos, NodeId, RequestId, SortedSet};
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
 /// How a part of a schedule is played.
@@ -24,7 +24,12 @@ pub struct Playing {
     /// Whether a step whose message was never sent delivers an earlier one of the same kind instead. Shorter runs then
     /// become possible, but their steps are no longer those of the whole run.
     pub is_loose: bool,
+    /// What follows the steps, to see whether the nodes recover from them.
+    pub calm: Option<Calm>,
 }
+
+/// The number of requests in a calm. Nodes may need one to notice what is missing.
+const LAST_REQUESTS: usize = 4;
 
 /// A step with the choices that it makes.
 #[derive(Clone, Debug)]
@@ -122,6 +127,7 @@ impl AnySteps {
         let outcome = play_with(&self.script, self.needs, playing.record, blueprint, &mut |run| {
             run.transport.origins = Some(Origins::default());
             run.transport.timers_are_free = !self.keeps_time;
+            run.transport.undelivered = playing.calm.map(|_| VecDeque::new());
             let ahead = &self.script.lines[..self.script.choices_ahead()];
             choose(ahead, &mut run.cluster);
             for id in NodeId::all(self.script.nodes) {
@@ -140,9 +146,20 @@ impl AnySteps {
                     steps.push(*index);
                 }
             }
+            if let Some(calm) = playing.calm {
+                run.wait_in(calm, self.last_requests(&steps));
+            }
             Ok(())
         });
         (outcome, steps)
+    }
+
+    /// Returns the arrivals of the last requests to which none of the `played` steps refers, the last one first.
+    fn last_requests(&self, played: &[usize]) -> Vec<&ScheduleStep<AnyOp>> {
+        let used = SortedSet::from_iter(played.iter().filter_map(|step| self.request_of(*step)));
+        let steps = self.units.iter().rev().map(|unit| &self.script.lines[unit.line].what);
+        let is_new = |step: &&ScheduleStep<_>| matches!(step, ScheduleStep::Request(_, id, _) if !used.contains(id));
+        steps.filter(is_new).take(LAST_REQUESTS).collect()
     }
 
     /// Plays a step. Returns whether it was possible.

@@ -8,7 +8,7 @@ use crate::observe::checks::Outgoing;
 use crate::observe::refusals::{Refusal, Refusals};
 use crate::observe::story::Story;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, SortedSet, Stream};
-use splitbrain_core::spec::family::{FamilySpec, kind};
+use splitbrain_core::spec::family::{FamilySpec, Leadership, UNKNOWN_TERM, kind};
 use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, OpenChange, Oracle};
 use splitbrain_core::spec::picture::{Illustrator, Picture};
@@ -65,6 +65,9 @@ impl<F: FamilySpec> Checks<F> {
         if F::READS_TIME {
             let time = cluster.time_at(id);
             cluster.judge.results.set_time(time);
+        }
+        if F::READS_STEPS {
+            cluster.judge.results.set_step(cluster.steps);
         }
         cluster.judge.checking = true;
         self.oracle.observe(seen, &mut cluster.judge.results);
@@ -227,7 +230,12 @@ fn meaning<F: FamilySpec>(fact: &F::Fact) -> Meaning {
 #[inline(never)]
 fn pass_on<F: FamilySpec>(id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
     let meaning = meaning::<F>(fact);
-    transport.fact(cluster.now, id, &meaning);
+    if meaning.leads == Some(Leadership::Begins(UNKNOWN_TERM)) {
+        let begins = Leadership::Begins(cluster.steps + 1);
+        transport.fact(cluster.now, id, &Meaning { leads: Some(begins), leads_group: Some((0, begins)), ..meaning });
+    } else {
+        transport.fact(cluster.now, id, &meaning);
+    }
     cluster.narrate_leadership(id, &meaning);
 }
 

@@ -10,7 +10,6 @@ use super::{DEAD_LINK, DEAD_NODE};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Feature, NodeId, SortedMap, Stream};
-use splitbrain_core::spec::family::FactShape;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -88,7 +87,7 @@ impl Episodes {
     }
 
     /// Draws the faults. `fit` reads one, unless it does not fit the cluster.
-    pub fn draw<F>(&self, facts: &[FactShape], nodes: u32, fit: &dyn Fn(&Value) -> Option<F>) -> Vec<F> {
+    pub fn draw<F>(&self, facts: &[&str], nodes: u32, fit: &dyn Fn(&Value) -> Option<F>) -> Vec<F> {
         let (draws, assumptions) = (self.draws, &self.assumptions[..]);
         let mut drawing = Drawing { draws, assumptions, facts, nodes, shared: SortedMap::new() };
 
@@ -103,7 +102,7 @@ impl Episodes {
 struct Drawing<'f> {
     draws: Stream,
     assumptions: &'f [Assumption],
-    facts: &'f [FactShape],
+    facts: &'f [&'f str],
     nodes: u32,
     /// What the current episode has drawn for `"<the name>"`.
     shared: SortedMap<&'static str, Value>,
@@ -161,7 +160,7 @@ impl Drawing<'_> {
         }
         if rule == "fact" {
             let place = self.draws.below(self.facts.len().max(1) as u64) as usize;
-            return json!(self.facts.get(place).map_or("", |fact| fact.name));
+            return json!(self.facts.get(place).copied().unwrap_or_default());
         }
 
         let alternative = self.alternative(rule);

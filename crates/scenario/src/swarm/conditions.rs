@@ -50,6 +50,9 @@ impl Swarm {
             set("workload.clients", json!(draws.pick("clients", &[4, 4, 2])))?;
             set("workload.bound", json!(0))?;
         }
+        if !self.scale.operations_in_walks.is_empty() {
+            set("workload.operations", json!(draws.pick("operations", self.scale.operations_in_walks)))?;
+        }
         set("workload.keys", json!(draws.pick("keys", &[1, 1, 2, 4])))?;
         if self.choices.any_network && draws.of("instant").below(6) > 0 {
             set("disk.sync", json!("0s"))?;

@@ -12,6 +12,8 @@ pub struct Scale {
     pub think: fn(Nanos, Nanos) -> Nanos,
     /// Returns the number of operations in a run, given that pause and the base timeout.
     pub operations: fn(Nanos, Nanos) -> u64,
+    /// The choices for that number in a walk. Empty if it stays.
+    pub operations_in_walks: &'static [u64],
     /// Whether the number of nodes may change.
     pub varies_cluster: bool,
     /// Whether clients may get short timeouts and bad links.
@@ -34,6 +36,7 @@ pub const MODELS: Scale = Scale {
     think: |drawn, _| drawn,
     // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
     operations: |_, _| 1_000_000,
+    operations_in_walks: &[],
     varies_cluster: true,
     strains_clients: true,
     has_idle_clients: true,
@@ -47,10 +50,11 @@ pub const MODELS: Scale = Scale {
 pub const PROGRAMS: Scale =
     Scale { clients: &[3, 5, 1, 2], think: Nanos::max, varies_cluster: false, strains_clients: false, ..MODELS };
 
-/// A sketch seldom forgets a request, and each step copies its whole state. So quick clients stop early.
+/// A sketch seldom forgets a request, and its properties look at them all. So quick clients stop early.
 pub const DESIGNS: Scale = Scale {
     think: MODELS.think,
     operations: |think, timeout| if think > timeout * 3 { 1_000_000 } else { 60 },
+    operations_in_walks: &[3, 10, 30],
     ..PROGRAMS
 };
 

@@ -40,7 +40,7 @@ function reply(request, result) {
   requireHandler("cx.reply");
   const id = idOf(request);
   if (request.name === "put") return native.written(id);
-  if (request.name !== "get") return native.answer(host, id, result);
+  if (request.name !== "get") return native.answer(id, result);
 
   const isValue = result === undefined || result === null || (Number.isSafeInteger(result) && result >= 0);
   checkArgument(isValue, "the result of a get", result, "the `value` of a put, or null if the key has none");
@@ -53,6 +53,33 @@ function choose(among) {
   const bound = Array.isArray(among) ? among.length : among;
   checkArgument(Number.isSafeInteger(bound) && bound >= 1, "the choices", among, "their number, or an array of them");
   return Array.isArray(among) ? among[native.choose(bound)] : native.choose(bound);
+}
+
+/** Marks the list of nodes that a property gets. */
+const LISTED = Symbol();
+
+/** The second argument of a property. */
+class More {
+  #given;
+  /** @type {unknown} */
+  #saved;
+
+  /** @param {{ disks?: unknown[], history?: unknown }} given Receives what the property asks for. */
+  constructor(given) {
+    this.#given = given;
+  }
+
+  get settings() {
+    return cluster.settings;
+  }
+
+  get saved() {
+    return (this.#saved ??= cluster.listed((this.#given.disks = native.disks())));
+  }
+
+  get history() {
+    return (this.#given.history ??= native.history());
+  }
 }
 
 /** The nodes of one run. */
@@ -77,6 +104,8 @@ class Cluster {
     this.roleNames = Object.keys(this.roles);
     this.settings = JSON.parse(settings);
     freezeAll([this.ids, this.roles, this.settings]);
+    fixedOwners.clear();
+    fixedOwners.set(this.roles, "cx.roles").set(this.settings, "cx.settings");
   }
 
   /** @param {any} id */
@@ -92,7 +121,7 @@ class Cluster {
     const areSeveral = Array.isArray(to) || to instanceof Set;
     const receivers = areSeveral ? Array.from(to, (id) => this.indexOf(id)) : [this.indexOf(to)];
     for (const index of receivers) checkHandler(this.roleAt[index], "messages", name, this.ids[index]);
-    if (receivers.length > 0) native.send(host, receivers, name, content);
+    if (receivers.length > 0) native.send(receivers, name, content);
   };
 
   /**
@@ -126,7 +155,7 @@ class Cluster {
         return ids[sender];
       },
       get saved() {
-        return native.saved(host);
+        return native.saved();
       },
       broadcast: (name, content) => send(peers, name, content),
       setTimer: (name, after, key) => {
@@ -138,13 +167,14 @@ class Cluster {
       cancelTimer: (name, key) => native.cancelTimer(this.timer(index, name, key)),
       save: (value) => {
         checkArgument(value !== undefined, "the value to save", value, "the node, or a part of it");
-        native.save(host, value);
+        native.save(value);
       },
       refuse: (request) => native.refuse(idOf(request)),
       redirect: (request, to) => native.redirect(idOf(request), this.indexOf(to)),
       now: () => native.now(),
     };
     freezeAll([cx]);
+    fixedOwners.set(cx, "cx");
     return cx;
   }
 
@@ -155,6 +185,7 @@ class Cluster {
   listed(values) {
     /** @type {any} */
     const list = [];
+    list[LISTED] = true;
     for (const name of this.roleNames) list[name] = [];
     for (let index = 0; index < values.length; index++) {
       const value = values[index];

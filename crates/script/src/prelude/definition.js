@@ -1,10 +1,12 @@
 
 // Checks the argument of `protocol`, and lists its functions. `script.rs` reads the description.
 
-const KEYS_OF_ROLE = ["nodes", "start", "messages", "timers", "requests"];
+const KEYS_OF_ROLE = ["nodes", "failures", "start", "messages", "timers", "requests"];
 const KINDS_OF_PROPERTIES = ["always", "sometimes", "eventually"];
-const OTHER_KEYS = ["about", "roles", "constraint", "settings", "timeout", "timeLimit", "assumes", "scenario"];
-const ASSUMPTIONS = ["no-crashes", "no-loss", "no-duplicates", "timing"];
+const OTHER_KEYS = [
+  "about", "roles", "constraint", "settings", "timeout", "timeLimit", "assumes", "optional", "scenario",
+];
+const ASSUMPTIONS = ["no-crashes", "no-loss", "no-duplicates", "timing", "ordered-links"];
 const NODES_MAX = 1000;
 /** In milliseconds. */
 const TIME_MAX = 1e9;
@@ -83,9 +85,18 @@ function plainData(key, value = {}) {
   }));
 }
 
+/** @param {{ failures?: any }} written The protocol, or a role. */
+function failuresOf({ failures }) {
+  const isRight = failures === undefined || (Number.isInteger(failures) && failures >= 0 && failures <= NODES_MAX);
+  expect(isRight, "failures", failures, `the number of nodes that may crash, from 0 to ${NODES_MAX}`);
+  return failures;
+}
+
 class Definition {
   /** @type {Function[]} */
   functions = [];
+  /** @type {string[][]} For each function, the keys that lead to it. */
+  paths = [];
 
   /** @param {any} written */
   constructor(written) {
@@ -102,41 +113,46 @@ class Definition {
     this.always = this.properties("always");
     this.sometimes = this.properties("sometimes");
     this.eventually = this.properties("eventually");
-    this.constraint = written.constraint === undefined ? undefined : this.add("constraint", written.constraint);
+    this.constraint = written.constraint === undefined ? undefined : this.add("constraint", written.constraint, []);
   }
 
   /**
    * @param {string} key
    * @param {any} code
+   * @param {string[]} path The keys that lead to the object with this one.
    */
-  add(key, code) {
+  add(key, code, path) {
     expect(typeof code === "function", key, code, "a function");
     if (Object.getPrototypeOf(code) !== Function.prototype) {
       throw mistakeAt(key, `\`${key}\` cannot wait: leave out \`async\` and \`*\`, and go on in another handler`);
     }
+    this.paths.push([...path, key]);
     return this.functions.push(code) - 1;
   }
 
   /**
    * @param {string} key
+   * @param {string[]} path
    * @param {any} table
    * @returns {Record<string, number>}
    */
-  table(key, table = {}) {
+  table(key, path, table = {}) {
     expect(isPlainObject(table), key, table, "an object with a function for each name");
-    return Object.fromEntries(Object.entries(table).map(([name, code]) => [name, this.add(name, code)]));
+    const added = Object.entries(table).map(([name, code]) => [name, this.add(name, code, [...path, key])]);
+    return Object.fromEntries(added);
   }
 
   /** @param {string} kind */
   properties(kind) {
-    return Object.entries(this.table(kind, this.written[kind])).map(([name, index]) => ({ name, function: index }));
+    const table = this.table(kind, [], this.written[kind]);
+    return Object.entries(table).map(([name, index]) => ({ name, function: index }));
   }
 
   /** @param {any} written */
   namedRoles(written) {
     const { roles } = written;
     expect(isPlainObject(roles) && Object.keys(roles).length > 0, "roles", roles, "an object with at least one role");
-    const stray = KEYS_OF_ROLE.find((key) => key in written);
+    const stray = KEYS_OF_ROLE.find((key) => key in written && key !== "failures");
     if (stray) throw mistakeAt(stray, `with \`roles\`, each role has its own \`${stray}\`: move it there`);
 
     return Object.entries(roles).map(([name, role]) => {
@@ -157,24 +173,32 @@ class Definition {
     if (role.start === undefined) {
       throw mistakeAt(name ?? "protocol", "`start` is missing: expected a function that returns the state of a node");
     }
+    const path = name === undefined ? [] : ["roles", name];
     const [messages, timers, requests] = ["messages", "timers", "requests"].map((key) => {
-      const table = this.table(key, role[key]);
+      const table = this.table(key, path, role[key]);
       const wrong = Object.keys(table).find((each) => !/^[A-Za-z]\w*$/.test(each));
       if (wrong === undefined) return table;
       throw mistakeAt(wrong, `found the name \`${wrong}\`, expected a letter, and then letters, digits and \`_\``);
     });
 
     const nodes = wholeNumber("nodes", role.nodes ?? usualNodes, NODES_MAX);
-    return { name, nodes, start: this.add("start", role.start), messages, timers, requests };
+    const [failures, start] = [failuresOf(role), this.add("start", role.start, path)];
+    return { name, nodes, failures, start, messages, timers, requests };
   }
 
   describe() {
     const { roles, always, sometimes, eventually, constraint } = this;
-    const { about, settings, timeout = 100, timeLimit, assumes = [], scenario } = this.written;
+    const { about, settings, timeout = 100, timeLimit, assumes = [], optional = [], scenario } = this.written;
     expect(about === undefined || typeof about === "string", "about", about, "a string");
     expect(Array.isArray(assumes), "assumes", assumes, `an array with some of ${ASSUMPTIONS.join(", ")}`);
     for (const each of assumes) {
       if (!ASSUMPTIONS.includes(each)) throw mistakeAt("assumes", native.unknown("assumption", each, ASSUMPTIONS));
+    }
+
+    expect(Array.isArray(optional), "optional", optional, "an array with names of fields and handlers");
+    const handlers = roles.flatMap((role) => Object.keys({ ...role.messages, ...role.timers, ...role.requests }));
+    for (const name of optional) {
+      expect(handlers.includes(name) || words.includes(name), "optional", name, "a field or a handler of the script");
     }
 
     const keys = plainData("scenario", scenario);
@@ -186,7 +210,8 @@ class Definition {
 
     const place = (/** @type {any} */ code) => ({ line: code.lineNumber ?? 1, column: code.columnNumber ?? 1 });
     return {
-      about, roles, always, sometimes, eventually, constraint, assumes,
+      about, roles, always, sometimes, eventually, constraint, assumes, optional,
+      failures: failuresOf(this.written),
       nodes: roles.reduce((sum, role) => sum + role.nodes, 0),
       settings: defaults,
       timeout: wholeNumber("timeout", timeout, TIME_MAX / 1000),

@@ -3,15 +3,18 @@
 
 /** @type {() => (code: string) => any} Runs the top of the script, and returns a function that evaluates code there. */
 let script;
-/** @type {Definition[] | undefined} The arguments of `protocol`, while the top is running. */
+/** @type {unknown[] | undefined} The arguments of `protocol`, while the top is running. */
 let defined;
+/** @type {string[][]} For each function, the keys that lead to it in the argument of `protocol`. */
+let paths;
 /** The names of the script's globals, and of those among them that can be assigned to. */
 let [globals, variables] = [/** @type {string[]} */ ([]), /** @type {string[]} */ ([])];
 
 /** @param {unknown} written */
 function protocol(written) {
   if (defined?.length !== 0) throw new Error("a script calls `protocol` once, and not in a handler");
-  defined.push(new Definition(written));
+  // The first run of the top checks the definition here, so that an error has the line of this call.
+  defined.push(paths ? written : new Definition(written));
 }
 
 function runTop() {
@@ -20,7 +23,7 @@ function runTop() {
     const evaluate = script();
     if (typeof evaluate !== "function") throw new Error("a script cannot `return` outside of a function");
     if (defined.length === 0) throw new Error("the script defines no protocol: expected a call `protocol({ … })`");
-    return { evaluate, definition: defined[0] };
+    return { evaluate, written: /** @type {any} */ (defined[0]) };
   } finally {
     defined = undefined;
   }
@@ -44,15 +47,19 @@ function findGlobals(evaluate) {
   variables = globals.filter((name) => works(`${name} = ${name}, true`));
 }
 
+/** @type {(written: any, path: string[]) => Function} */
+const follow = (written, path) => path.reduce((part, key) => part[key], written);
+
 /** The script after its top has run. */
 class Instance {
   constructor() {
-    const { evaluate, definition } = runTop();
-    this.definition = definition;
+    const { evaluate, written } = runTop();
+    const [readVariables, values] = evaluate(`[() => [${variables}], [${globals}]]`);
     /** @type {() => unknown[]} */
-    this.readVariables = evaluate(`() => [${variables}]`);
+    this.readVariables = readVariables;
     this.firstValues = this.readVariables();
-    freezeAll([definition.written, ...evaluate(`[${globals}]`)]);
+    this.functions = paths.map((path) => follow(written, path));
+    freezeAll(values);
   }
 
   checkVariables() {
@@ -81,7 +88,7 @@ let cluster;
  * @param {boolean} isRepeat Whether to take it from a new instance.
  */
 function functionAt(index, isRepeat) {
-  return (isRepeat ? runTop() : instance).definition.functions[index];
+  return isRepeat ? follow(runTop().written, paths[index]) : instance.functions[index];
 }
 
 /**
@@ -90,7 +97,7 @@ function functionAt(index, isRepeat) {
  * @param {string} path
  */
 function checkGetters(value, path, seen = new Set()) {
-  if (!isPlainObject(value) || seen.has(value) || seen.size > 100) return;
+  if (!isPlainObject(value) || native.isView(value) || seen.has(value) || seen.size > 100) return;
   seen.add(value);
   for (const [key, { get, value: part }] of Object.entries(Object.getOwnPropertyDescriptors(value)).slice(0, 100)) {
     const why = "found a getter, expected a function outside of the state";
@@ -130,30 +137,35 @@ function verdict(result) {
   return result;
 }
 
-/** Ends a property that asks for the disks before it has them. */
-const NEEDS_DISKS = Symbol();
+/** @type {Role[]} */
+let roles;
 
 const host = {
   unpack,
   freeze,
-  arrayPrototype: Array.prototype,
+  viewOf: (/** @type {object} */ value) => (LongCollection.is(value) ? LongCollection.view(value) : undefined),
+  /** @type {(view: unknown, length: number, isExplaining: boolean) => unknown[]} */
+  longArray: (view, length, isExplaining) => new OwnProxy([], new LongArray(view, length, isExplaining)),
+  longSet: (/** @type {unknown} */ view) => Object.setPrototypeOf(new LongCollection(view), LONG_SET),
+  longMap: (/** @type {unknown} */ view) => Object.setPrototypeOf(new LongCollection(view), LONG_MAP),
   toSet: (/** @type {unknown[]} */ items) => new Set(items),
   toMap: (/** @type {[unknown, unknown][]} */ entries) => new Map(entries),
 
   /** @type {(code: typeof script, text: string) => string} */
   load(code, text) {
     [script, source] = [code, text];
-    const { evaluate, definition } = runTop();
+    /** @type {{ evaluate: (code: string) => any, written: Definition }} */
+    const { evaluate, written: definition } = runTop();
     findGlobals(evaluate);
-    const description = definition.describe();
-    return JSON.stringify({ ...description, slips: slips(new Cluster(definition.roles, 1, "{}").contextOf(0)) });
+    ({ paths, roles } = definition);
+    return JSON.stringify(definition.describe());
   },
 
   /** @type {(size: number, settings: string) => void} */
   prepare(size, settings) {
     instance = new Instance();
     if (cluster?.ids.length !== size || JSON.stringify(cluster.settings) !== settings) {
-      cluster = new Cluster(instance.definition.roles, size, settings);
+      cluster = new Cluster(roles, size, settings);
     }
   },
 
@@ -162,12 +174,11 @@ const host = {
    */
   handle(index, isRepeat, node, from, state, argument) {
     const [handler, cx] = [functionAt(index, isRepeat), cluster.contexts[node] ??= cluster.contextOf(node)];
-    const given = argument ?? (from === undefined || argument === null ? argument : {});
     sender = from;
     isInHandler = true;
     try {
       if (state === undefined) state = started(handler, cx);
-      else checkResult(handler(state, given, cx), state);
+      else checkResult(handler(state, argument, cx), state);
     } finally {
       isInHandler = false;
     }
@@ -175,25 +186,15 @@ const host = {
     return /** @type {object} */ (state);
   },
 
-  /** @type {(index: number, isRepeat: boolean, memories: unknown[], disks?: unknown[]) => unknown} */
-  holds(index, isRepeat, memories, disks) {
-    const rest = {
-      settings: cluster.settings,
-      get saved() {
-        if (!disks) throw NEEDS_DISKS;
-        return cluster.listed(disks);
-      },
-    };
-    try {
-      return verdict(functionAt(index, isRepeat)(cluster.listed(memories), rest));
-    } catch (error) {
-      if (error === NEEDS_DISKS) return undefined;
-      throw error;
-    }
+  /** @type {(index: number, isRepeat: boolean, memories: unknown[], given?: any) => unknown} */
+  holds(index, isRepeat, memories, given = {}) {
+    given.memories = memories;
+    return verdict(functionAt(index, isRepeat)(cluster.listed(memories), new More(given)));
   },
 
   /** @type {(index: number, isRepeat: boolean, state: object) => unknown} */
   isWithin: (index, isRepeat, state) => verdict(functionAt(index, isRepeat)(state)),
 };
 
+observeMisses();
 buildSandbox({ protocol });

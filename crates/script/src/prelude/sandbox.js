@@ -1,6 +1,9 @@
 
 // The world of a script: the language, with the clock and the random numbers of the simulator. None of it can change.
 
+/** A script must not make one, because nobody could copy it. */
+const OwnProxy = Proxy;
+
 /** Whether a handler is running. Only then is there a node with a clock. */
 let isInHandler = false;
 
@@ -39,7 +42,9 @@ const FROZEN_MAP = withoutMethods(Map.prototype, ["set", "delete", "clear", "get
 function freeze(object) {
   const prototype = Object.getPrototypeOf(object);
   const frozen = prototype === Set.prototype ? FROZEN_SET : prototype === Map.prototype ? FROZEN_MAP : undefined;
-  if (frozen && object !== frozen && Object.isExtensible(object)) Object.setPrototypeOf(object, frozen);
+  if (frozen && object !== frozen && !Object.hasOwn(object, "size") && Object.isExtensible(object)) {
+    Object.setPrototypeOf(object, frozen);
+  }
   return Object.freeze(object);
 }
 
@@ -58,33 +63,18 @@ function freezeAll(values) {
 
     const object = freeze(/** @type {object} */ (value));
     seen.add(object);
-    open.push(Object.getPrototypeOf(object));
+    // What comes after `Object.prototype` must stay able to pass new fields on to their objects.
+    if (object !== Object.prototype) open.push(Object.getPrototypeOf(object));
     for (const key of Reflect.ownKeys(object)) {
       const { value: part, get, set } = Reflect.getOwnPropertyDescriptor(object, key) ?? {};
       open.push(part, get, set);
     }
-    if (object !== FROZEN_SET && object !== FROZEN_MAP && (object instanceof Set || object instanceof Map)) {
+    const isPrototype = object === FROZEN_SET || object === FROZEN_MAP || object === LONG_SET || object === LONG_MAP;
+    if (!isPrototype && (object instanceof Set || object instanceof Map)) {
       for (const item of object) open.push(item);
     }
   }
   return seen;
-}
-
-/**
- * Returns the items of a set or of a map, or else says what an object is.
- * @param {any} object
- */
-function unpack(object) {
-  if (typeof object === "function") return { found: "a function" };
-
-  const prototype = Object.getPrototypeOf(object);
-  const kind = prototype === Set.prototype || prototype === FROZEN_SET ? "Set"
-    : prototype === Map.prototype || prototype === FROZEN_MAP ? "Map" : undefined;
-  if (!kind) return { found: `an object of the class ${object.constructor?.name || "without a name"}` };
-
-  const [key] = Object.keys(object);
-  if (key !== undefined) return { found: `a ${kind} with the field \`${key}\`, which is not one of its items` };
-  return kind === "Set" ? { set: [...object] } : { map: [...object] };
 }
 
 /**
@@ -117,6 +107,7 @@ const ABSENT = {
   "WeakMap WeakSet": "use a `Map` or a `Set` in the state of the node",
   "fetch XMLHttpRequest WebSocket": "a script reaches only its nodes, with `cx.send`",
   "require process": "a script is a single file, and reaches nothing outside",
+  Proxy: "keep plain data in the state of the node",
   crypto: "use `cx.choose`",
 };
 
@@ -130,18 +121,19 @@ function buildSandbox(globals) {
     if (isInHandler) native.log(values.map((value) => (typeof value === "string" ? value : shown(value))).join(" "));
   };
 
-  Object.assign(Math, native.math, { random: () => (requireHandler("Math.random"), native.random()) });
+  Object.assign(Math, { random: () => (requireHandler("Math.random"), native.random()) });
   Object.assign(globalThis, globals, {
     Date: Object.assign(date, { now: () => Math.floor(now()) }),
     performance: { now },
     console: { log, debug: log, info: log, warn: log, error: log },
-    structuredClone: (/** @type {unknown} */ value) => native.clone(host, value),
+    structuredClone: (/** @type {unknown} */ value) => native.clone(value),
   });
   for (const [names, advice] of Object.entries(ABSENT)) {
     for (const name of names.split(" ")) {
       const get = () => {
         throw new Error(`\`${name}\` does not exist here: ${advice}`);
       };
+      Reflect.deleteProperty(globalThis, name);
       Object.defineProperty(globalThis, name, { get });
     }
   }
@@ -154,5 +146,6 @@ function buildSandbox(globals) {
   // No global leads to the prototypes of these values.
   const iterators = [[].values(), new Set().values(), new Map().values(), ""[Symbol.iterator](), "".matchAll(/./g)];
   const kindsOfFunction = [function* () {}, async () => {}];
-  language = freezeAll([globalThis, FROZEN_SET, FROZEN_MAP, ...freezeLater, ...iterators, ...kindsOfFunction]);
+  const prototypes = [FROZEN_SET, FROZEN_MAP, LONG_SET, LONG_MAP, More.prototype];
+  language = freezeAll([globalThis, ...prototypes, ...freezeLater, ...iterators, ...kindsOfFunction]);
 }

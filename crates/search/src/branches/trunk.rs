@@ -56,7 +56,8 @@ pub(crate) struct Trunk {
 
 impl Trunk {
     pub fn new(entry: &Entry, mut scenario: Scenario, seed: u64) -> Self {
-        scenario.file = ScenarioFile { seed: Some(Seed(seed)), seeds: None, schema: None, ..scenario.file };
+        let own_seed = scenario.file.schedule.is_none().then_some(Seed(seed));
+        scenario.file = ScenarioFile { seed: own_seed, seeds: None, schema: None, ..scenario.file };
 
         // Some checks count only where a scenario names them, and `violates` does that too.
         let mut of_branches = scenario.file.expect.of_measurements();

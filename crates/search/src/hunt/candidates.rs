@@ -1,5 +1,6 @@
 //! The swarms among which a hunt spreads its seeds.
 
+use super::opening::{EXPLORE, explorer};
 use serde_json::json;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_registry::Entry;
@@ -57,15 +58,17 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
         let mut scenario = own.declared().with_overrides(&[&of_plan[..], &overrides].concat())?;
         for nodes in [scenario.file.nodes].iter().chain(other_sizes) {
             scenario.file.nodes = *nodes;
-            let swarm = match candidates.first() {
-                Some(first) => first.swarm.with_scenario(scenario.clone()),
-                None => entry.swarm(scenario.clone()),
-            };
-            if let Ok(swarm) = swarm {
+            if let Ok(swarm) = own.with_scenario(scenario.clone()) {
                 candidates.push(Candidate { plan: plan.to_owned(), swarm });
                 break;
             }
         }
+    }
+
+    let calm = candidates.iter().find(|candidate| candidate.plan == CALM).filter(|_| own.plain().kind().has_opening);
+    if let Some(mut swarm) = calm.map(|calm| calm.swarm.clone()) {
+        swarm.explorer = Some(explorer(entry));
+        candidates.push(Candidate { plan: EXPLORE.to_owned(), swarm });
     }
 
     if !own.plain().scenario().file.faults.is_empty() {
@@ -87,7 +90,7 @@ fn added_plans(entry: &Entry, kind: NodeKind) -> Vec<&'static str> {
         (DEAD_NODE, kind.varies_config),
         (DEAD_LINK, kind.varies_config),
         (EPISODES, !kind.has_places),
-        (WALK, kind.varies_config),
+        (WALK, kind.has_walk),
     ];
     plans.into_iter().filter(|(_, suits)| *suits).map(|(plan, _)| plan).filter(is_wanted).collect()
 }

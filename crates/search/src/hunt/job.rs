@@ -2,11 +2,13 @@
 
 use super::candidates::{CALM, OWN, overrides_of_user};
 use super::servers::{Coverage, Mutation};
-use super::{Candidate, FailureKind, walks};
+use super::{Candidate, FailureKind, opening, walks};
+use crate::repeat::Repeat;
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::Nanos;
+use splitbrain_core::node::actor::{Usage, Watcher};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::overrides::Redraw;
@@ -46,6 +48,12 @@ pub(super) struct Job {
     /// The steps for a search among many walks. Its result has the job of the last one.
     #[serde(skip)]
     pub steps_of_walks: Option<u64>,
+    /// The limits of an exhaustive search. Its result has the job that plays its violation.
+    #[serde(skip)]
+    pub opening: Option<opening::Size>,
+    /// The steps that replace the seed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<Vec<String>>,
 }
 
 /// The result of a single run.
@@ -71,6 +79,17 @@ pub(super) struct RunResult {
     pub evidence: Option<(String, String)>,
     #[serde(default, skip_serializing_if = "Option::is_none", rename = "sighting")]
     pub coverage: Option<Coverage>,
+    /// See the fields of a hunt. Only a test of actors reads these, and it stores no results.
+    #[serde(skip)]
+    pub steps: u64,
+    #[serde(skip)]
+    pub has_served: bool,
+    /// What it has used of a script. A file has only what is new.
+    #[serde(default, skip_serializing_if = "Usage::is_empty")]
+    pub usage: Usage,
+    /// For an exhaustive search: the number of its requests, and what it has covered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub explored: Option<(u32, String)>,
 }
 
 impl Job {
@@ -92,6 +111,12 @@ impl Job {
     /// Returns the scenario with further overrides, unless they make it invalid.
     pub fn draw_with(&self, candidates: &[Candidate], overrides: &[String]) -> Option<Box<dyn Runnable>> {
         let swarm = &candidates[self.plan].swarm;
+        if let Some(schedule) = &self.schedule {
+            // A schedule replaces the faults and the times, and the disks of a search are immediate.
+            let unused = ["plan=null", "faults=[]", "network={}", "workload={}", "run={}", "disk={}"];
+            let played = unused.map(str::to_owned).into_iter().chain([format!("schedule={}", json!(schedule))]);
+            return swarm.plain_with(&Vec::from_iter(overrides_of_user(candidates)?.iter().cloned().chain(played)));
+        }
         match self.is_plain {
             true => swarm.plain_with(&[overrides_of_user(candidates)?, overrides].concat()),
             false => swarm.draw_with(self.seed, overrides),
@@ -113,8 +138,12 @@ impl Job {
         if let Some(steps) = self.steps_of_walks {
             return walks::search(self, steps, candidates);
         }
+        if let Some(size) = self.opening {
+            return opening::search(self, size, candidates);
+        }
         let drawn = self.draw(candidates);
-        let finished = match drawn.may_differ() {
+        let is_sampled = drawn.kind().samples_determinism && Repeat::Some.has(self.seed);
+        let finished = match drawn.may_differ() || is_sampled {
             true => drawn.run_checking_determinism(self.seed, false),
             false => drawn.run(self.seed, false),
         };
@@ -142,9 +171,18 @@ impl Job {
             bugs: run.bugs.into_iter().map(|bug| (bug.bug, bug.acted > 0)).collect(),
             evidence,
             coverage: None,
+            steps: run.steps,
+            has_served: run.clients.proving.is_some_and(|done| done > 0),
+            usage: usage_of(drawn),
+            explored: None,
         };
         Record { digest: run.digest, failure, result }
     }
+}
+
+/// Returns what all runs of a prepared scenario have used of its script.
+pub(super) fn usage_of(drawn: &dyn Runnable) -> Usage {
+    drawn.harness().watcher().map(Watcher::usage).unwrap_or_default()
 }
 
 pub(super) fn kind_of(Record { failure, result, .. }: &Record<RunResult>) -> Option<FailureKind> {

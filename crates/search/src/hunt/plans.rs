@@ -6,7 +6,7 @@
 use super::candidates::swarms;
 use super::job::{Job, RunResult};
 use super::strategy::{Overlap, Strategy};
-use super::{Candidate, Hunt};
+use super::{Candidate, EXPLORE, Hunt, opening};
 use splitbrain_core::node::{Nanos, Purpose, Stream};
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::Exercised;
@@ -49,8 +49,9 @@ const GROWTHS_MAX: u32 = 2;
 pub(super) struct Plans<'a> {
     candidates: &'a [Candidate],
     first_seed: u64,
-    /// The index of the walk, and those of the other plans.
+    /// The indexes of the walk, of the exhaustive search, and of the other plans.
     walk: Option<usize>,
+    opening: Option<usize>,
     others: Vec<usize>,
     /// The plans of each of the [`TURNS`].
     turns: [Vec<usize>; TURNS.len()],
@@ -61,20 +62,28 @@ pub(super) struct Plans<'a> {
 impl<'a> Plans<'a> {
     pub fn new(candidates: &'a [Candidate], first_seed: u64) -> Self {
         let walk = candidates.iter().position(|candidate| candidate.plan == WALK);
-        let others: Vec<usize> = (0..candidates.len()).filter(|plan| Some(*plan) != walk).collect();
+        let opening = candidates.iter().position(|candidate| candidate.plan == EXPLORE);
+        let others = Vec::from_iter((0..candidates.len()).filter(|plan| ![walk, opening].contains(&Some(*plan))));
         let pauses = candidates.iter().map(|candidate| quiet_pause(&candidate.swarm)).collect();
         let turns = TURNS.map(|turn| plans_in(turn, &others, candidates));
-        Plans { candidates, first_seed, walk, others, turns, pauses }
+        Plans { candidates, first_seed, walk, opening, others, turns, pauses }
     }
 
     pub fn overlap(candidates: &'a [Candidate]) -> Overlap<'a> {
         Overlap { candidates, runs_ahead: RUNS_AHEAD }
     }
 
-    fn job(&self, seed: u64) -> Job {
-        let position = seed.wrapping_sub(self.first_seed);
+    pub fn job(&self, seed: u64) -> Job {
+        let mut position = seed.wrapping_sub(self.first_seed);
         if position == 0 {
             return Job::as_written(self.candidates, seed);
+        }
+        if let Some(plan) = self.opening {
+            match opening::at(position) {
+                Ok(size) => return Job { opening: Some(size), ..Job::new(plan, seed) },
+                Err(_) if self.others.is_empty() && self.walk.is_none() => return Job::new(plan, seed),
+                Err(earlier) => position -= earlier,
+            }
         }
         let Some(walk) = self.walk else { return self.job_of_plan(seed, position) };
 

@@ -127,6 +127,7 @@ impl<'a> Rounds<'a> {
     ) -> bool {
         if let Some(record) = &mut fresh {
             self.hunt.exercised.keep_news(&mut record.result.signs);
+            record.result.usage.retain(|used| !self.hunt.usage.contains(used));
             journal.record(seed, record);
         }
         // Results after a gap do not count, because they would depend on the speed of the threads.

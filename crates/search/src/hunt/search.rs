@@ -31,26 +31,42 @@ impl Search<'_> {
         journal: &mut Journal,
         progress: &mut dyn FnMut(&Hunt<'static>),
     ) -> Hunt<'static> {
-        let mut strategy = self.strategy(journal.shard(), seeds.first);
-        let overlap = self.servers.is_none().then(|| Plans::overlap(self.candidates));
-        let hunt = Rounds::new(&mut *strategy, self.stop).run(seeds, overlap, journal, progress);
-        self.conclude(hunt, &*strategy, journal.shard() == Shard::WHOLE && journal.trouble().is_none())
+        let Some(roles) = self.servers else { return self.run_plans(seeds, journal, progress) };
+        let mut strategy = Servers::new(self.candidates, roles, journal.shard(), self.earlier);
+        let hunt = Rounds::new(&mut strategy, self.stop).run(seeds, None, journal, progress);
+        self.conclude(hunt, &strategy, is_whole(journal))
+    }
+
+    /// The site calls only this, and so does without the code for servers.
+    pub(super) fn run_plans(
+        &self,
+        seeds: SeedRange,
+        journal: &mut Journal,
+        progress: &mut dyn FnMut(&Hunt<'static>),
+    ) -> Hunt<'static> {
+        let (mut strategy, overlap) = (Plans::new(self.candidates, seeds.first), Plans::overlap(self.candidates));
+        let hunt = Rounds::new(&mut strategy, self.stop).run(seeds, Some(overlap), journal, progress);
+        self.conclude(hunt, &strategy, is_whole(journal))
+    }
+
+    /// Makes only the run of one seed, as it is in a hunt that begins with the `first` one.
+    pub fn repeat(&self, first: u64, seed: u64) -> Hunt<'static> {
+        let mut strategy = Plans::new(self.candidates, first);
+        let (mut hunt, record) = (strategy.begin(), strategy.job(seed).run(self.candidates));
+        hunt.add(&mut strategy, seed, record);
+        hunt
     }
 
     /// Combines the recorded runs of all shards into one hunt.
     pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
-        let mut strategy = self.strategy(Shard::WHOLE, 0);
+        let mut strategy: Box<dyn Strategy> = match self.servers {
+            Some(roles) => Box::new(Servers::new(self.candidates, roles, Shard::WHOLE, self.earlier)),
+            None => Box::new(Plans::new(self.candidates, 0)),
+        };
         let mut hunt = Rounds::new(&mut *strategy, self.stop).merge(journal);
         // The results of earlier releases do not say what their branches have tried.
         hunt.places.iter_mut().for_each(|places| _ = places.pairs_tried.take_if(|tried| *tried == 0));
         self.conclude(hunt, &*strategy, true)
-    }
-
-    fn strategy(&self, shard: Shard, first_seed: u64) -> Box<dyn Strategy + '_> {
-        match self.servers {
-            Some(roles) => Box::new(Servers::new(self.candidates, roles, shard, self.earlier)),
-            None => Box::new(Plans::new(self.candidates, first_seed)),
-        }
     }
 
     /// Finds out which features have never acted, unless runs are missing or there is a new failure to report.
@@ -67,8 +83,17 @@ impl Search<'_> {
         if is_whole && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
             let swarms = swarms(self.candidates);
             hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
+            if let Some(plain) = swarms.first().map(|swarm| swarm.plain())
+                && let Some(watcher) = plain.harness().watcher()
+            {
+                hunt.review = watcher.review(&hunt.usage, plain.scenario().file.nodes);
+            }
         }
         hunt.is_interrupted = self.stop.interrupted.load(Relaxed);
         hunt
     }
+}
+
+fn is_whole(journal: &Journal) -> bool {
+    journal.shard() == Shard::WHOLE && journal.trouble().is_none()
 }

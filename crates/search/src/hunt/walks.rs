@@ -5,7 +5,7 @@
 //! shard, and a longer hunt needs no more memory.
 
 use super::Candidate;
-use super::job::{Job, RunResult, failure_of};
+use super::job::{Job, RunResult, failure_of, usage_of};
 use super::strategy::{pick, rarity, weighted_index};
 use splitbrain_core::node::{Nanos, Purpose, SortedMap, Stream};
 use splitbrain_engine::erased::Mark;
@@ -63,6 +63,8 @@ struct Search<'a> {
     /// The number of walks that have begun at the start, and the latest one.
     fresh: u64,
     latest: Option<Rc<Walk>>,
+    /// The clusters of a script, which know what their runs have used.
+    watched: Vec<Rc<dyn Runnable>>,
 }
 
 /// Walks until a run does not pass, or until so many steps are spent. Returns the result of the last walk.
@@ -70,7 +72,16 @@ pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<
     let (seed, draws) = (job.seed, Stream::new(job.seed, Purpose::Swarm, 0));
     let candidate = &candidates[job.plan];
     let may_shorten = may_shorten(&candidate.swarm);
-    let mut search = Search { candidate, seed, draws, places: SortedMap::new(), may_shorten, fresh: 0, latest: None };
+    let mut search = Search {
+        candidate,
+        seed,
+        draws,
+        places: SortedMap::new(),
+        may_shorten,
+        fresh: 0,
+        latest: None,
+        watched: Vec::new(),
+    };
 
     let (mut spent, mut acted) = (0, Vec::new());
     let last = loop {
@@ -98,6 +109,7 @@ pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<
     for (bug, has_acted) in &mut record.result.bugs {
         *has_acted |= acted.contains(bug);
     }
+    record.result.usage.extend(search.watched.iter().flat_map(|cluster| usage_of(&**cluster)));
     record
 }
 
@@ -107,7 +119,9 @@ impl Search<'_> {
             Some(latest) if !self.fresh.is_multiple_of(WALKS_PER_CLUSTER) => (latest.cluster.clone(), latest.seed),
             Some(_) | None => {
                 let seed = self.seed.wrapping_mul(CLUSTERS_MAX).wrapping_add(self.fresh / WALKS_PER_CLUSTER);
-                (self.candidate.swarm.draw(seed).into(), seed)
+                let cluster: Rc<dyn Runnable> = self.candidate.swarm.draw(seed).into();
+                self.watched.extend(cluster.harness().watcher().map(|_| cluster.clone()));
+                (cluster, seed)
             }
         };
         self.fresh += 1;

@@ -2,7 +2,7 @@
 
 use crate::shrink::settings::Failure;
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
+use splitbrain_engine::config::{NetworkConfig, Order, WorkloadConfig};
 use splitbrain_engine::faults::declared::{Crash, Kind, RestartDisk};
 use splitbrain_scenario::ScenarioFile;
 
@@ -115,10 +115,18 @@ fn fewer_changed_draws(failure: &Failure) -> Vec<ScenarioFile> {
 }
 
 fn network(failure: &Failure) -> Vec<ScenarioFile> {
-    variants(failure, [()], |file, ()| file.network = NetworkConfig::default())
+    let mut usual = NetworkConfig::default();
+    if failure.assumes.ordered_links {
+        usual.order = Order::Fifo;
+    }
+    let usual = (!failure.assumes.timing).then_some(usual);
+    variants(failure, usual, |file, usual| file.network = usual)
 }
 
 fn disk(failure: &Failure) -> Vec<ScenarioFile> {
+    if failure.assumes.timing {
+        return Vec::new();
+    }
     let mut all = variants(failure, [()], |file, ()| file.disk = Default::default());
     all.extend(variants(failure, [()], |file, ()| file.disk.sync = Default::default()));
     all

@@ -1,5 +1,6 @@
 //! Decides whether two runs fail for the same reason.
 
+use splitbrain_core::node::actor::FALSE_WITH;
 use splitbrain_core::node::places::{CAUSES, Exception, form_of_line};
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
@@ -26,6 +27,8 @@ impl Reason {
             KEEPS_RUNNING if form(evidence).contains(FLOODS) => form(evidence),
             // All panics of a server have the same exit code.
             KEEPS_RUNNING => form(evidence) + &form_of_cause(evidence),
+            // A property of a design may read other values in each run.
+            _ if evidence.starts_with(FALSE_WITH) => format!("{FALSE_WITH}_"),
             _ => form(evidence),
         };
         Reason { check: check.to_owned(), form }

@@ -4,6 +4,7 @@ use crate::shrink::derived::variants;
 use crate::shrink::settings::{Failure, Load, fails, fails_without_bugs, fresh_starts};
 use crate::shrink::steps::{Budget, START, Shrinker};
 use crate::shrink::{Reason, first_failure};
+use splitbrain_core::node::actor::STEP;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::schedule::of_recording;
 use splitbrain_scenario::ScenarioFile;
@@ -70,6 +71,9 @@ enum Effort {
 struct Search<'s> {
     load: &'s Load<'s>,
     needs_bugs: bool,
+    /// See [`Failure::shrinks_to_excerpt`]. A schedule no longer says that its links keep their order.
+    keeps_evidence: bool,
+    keeps_order: bool,
     /// The number of steps that further attempts may play.
     budget: u64,
     /// Whether a further search follows.
@@ -88,7 +92,17 @@ pub fn smallest_schedule(
     progress: &mut dyn FnMut(Phase),
 ) -> Option<Schedule> {
     let (needs_bugs, kind) = (!fails_without_bugs(load, failure), failure.kind());
-    let mut search = Search { load, needs_bugs, budget: 0, is_brief: true, overhead: START, interrupted, progress };
+    let mut search = Search {
+        load,
+        needs_bugs,
+        keeps_evidence: failure.shrinks_to_excerpt(),
+        keeps_order: failure.assumes.ordered_links,
+        budget: 0,
+        is_brief: true,
+        overhead: START,
+        interrupted,
+        progress,
+    };
     if !kind.is_cheap_to_repeat {
         return search.in_few_runs(failure);
     }
@@ -114,6 +128,12 @@ fn cut_off(load: &Load, failure: &Failure, needs_bugs: bool) -> Failure {
         fails(load, &file, failure, needs_bugs)
     });
     shorter.next().unwrap_or_else(|| failure.clone())
+}
+
+/// Returns evidence without the numbers of its steps, which change when earlier steps go.
+fn without_steps(evidence: &str) -> String {
+    let parts = evidence.split(STEP).map(|part| part.trim_start_matches(|letter: char| letter.is_ascii_digit()));
+    parts.collect()
 }
 
 /// Returns how much a reader has to understand, in steps.
@@ -198,14 +218,18 @@ impl Search<'_> {
     fn remove_steps(&mut self, failure: &Failure, effort: Effort) -> Option<Schedule> {
         let ready = (self.load)(&failure.file)?;
         let mut replay = ready.steps(failure.seed()).ok()?;
-        if effort != Effort::None {
+        if effort != Effort::None && !self.keeps_evidence && !self.keeps_order {
             replay.loosen();
         }
 
         let mut steps: Vec<usize> = (0..replay.count()).collect();
         if effort != Effort::None {
-            let reason = |summary: &Summary| Reason::of(summary, &failure.file.expect).map(|(reason, _)| reason);
-            let fails = |summary: &Summary| reason(summary).as_ref() == Some(&failure.reason);
+            let wanted = self.keeps_evidence.then(|| without_steps(&failure.evidence));
+            let fails = |summary: &Summary| {
+                Reason::of(summary, &failure.file.expect).is_some_and(|(reason, evidence)| {
+                    reason == failure.reason && wanted.as_ref().is_none_or(|wanted| *wanted == without_steps(&evidence))
+                })
+            };
             let mut progress = |left| (self.progress)(Phase::Steps(left));
             let budget = Budget { steps: self.budget, overhead: self.overhead };
 

@@ -4,7 +4,9 @@ use crate::shrink::Reason;
 use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_faults, variants};
 use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_engine::config::Order;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::{BEYOND_BUDGET, Summary};
 use splitbrain_scenario::{NodeKind, Runnable, ScenarioFile, Seed};
@@ -30,6 +32,8 @@ pub struct Failure {
     pub is_external: bool,
     /// Whether they are a user's own design, whose settings and size must stay.
     pub is_design: bool,
+    /// What such a design assumes, also by the order of the links in its scenario.
+    pub assumes: Assumptions,
 }
 
 impl Failure {
@@ -42,6 +46,11 @@ impl Failure {
         let (reason, evidence) = Reason::of(summary, &file.expect)?;
         let seed = file.schedule.is_none().then_some(Seed(seed));
         let file = ScenarioFile { seed, seeds: None, ..file.clone() };
+        let design = ready.harness().design;
+        let assumes = design.as_ref().map(|design| Assumptions {
+            ordered_links: design.assumes.ordered_links || file.network.order == Order::Fifo,
+            ..design.assumes
+        });
         Some(Failure {
             file,
             steps: summary.steps,
@@ -49,7 +58,8 @@ impl Failure {
             reason,
             evidence,
             is_external: ready.is_external(),
-            is_design: ready.harness().design.is_some(),
+            is_design: design.is_some(),
+            assumes: assumes.unwrap_or_default(),
         })
     }
 
@@ -57,6 +67,12 @@ impl Failure {
         let mut harness = Harness::default();
         harness.design = self.is_design.then(Default::default);
         NodeKind::of(self.is_external, &harness)
+    }
+
+    /// Returns whether a run without some of its steps can break an assumption, and so fail for another cause. Its
+    /// steps then shrink only to an excerpt that leaves the evidence as it is.
+    pub fn shrinks_to_excerpt(&self) -> bool {
+        self.assumes.timing || self.assumes.ordered_links && self.assumes.no_loss
     }
 
     /// Returns the seed from which the scenario fails.

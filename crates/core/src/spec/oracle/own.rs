@@ -38,6 +38,15 @@ impl CheckResults {
         self.own_name.take()
     }
 
+    /// Returns the number of the current step. The exhaustive search has none.
+    pub fn step(&self) -> Option<u64> {
+        self.step
+    }
+
+    pub fn set_step(&mut self, step: u64) {
+        self.step = Some(step);
+    }
+
     /// Notes that a property which must hold sometimes holds now.
     pub fn note_reached(&mut self, name: &'static str) {
         if !self.reached.contains(&name) {

@@ -42,6 +42,9 @@ fault_kinds! {
         /// For a crash without `for`: whether the node stays down after the faults too, unless the protocol needs it.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         stays_down: bool,
+        /// For a script: whether the crash spares a node that would exceed the script's `failures`.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        within_failures: bool,
     }
 
     /// A node freezes and resumes later without noticing (SIGSTOP, a long GC pause). Incoming events wait, and the

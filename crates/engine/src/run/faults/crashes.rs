@@ -36,7 +36,19 @@ impl TimedTransport {
 }
 
 impl Injector {
+    /// Counts a node among those that fail in this run. Returns `false` if the design does not tolerate that.
+    pub(super) fn reserve_failure(&mut self, world: &World, node: NodeId) -> bool {
+        let Some(design) = world.harness.design.as_ref().filter(|_| !self.failed.contains(&node)) else { return true };
+        let is_tolerated = design.tolerates(&[&self.failed[..], &[node]].concat());
+        self.failed.extend(is_tolerated.then_some(node));
+        is_tolerated
+    }
+
     pub fn crash_target(&mut self, world: &mut World, node: NodeId, mut crash: PendingCrash) {
+        // A crash that the user has written happens anyway, but it leaves fewer to a search.
+        if world.harness.design.is_some() && !self.failed.contains(&node) {
+            self.failed.push(node);
+        }
         let is_kill = matches!(world.agenda.declared(crash.by).kind, Kind::Kill(_));
         world.transport.expect_outage(node, is_kill, world.cluster.is_up(node));
         if !world.cluster.is_up(node) {

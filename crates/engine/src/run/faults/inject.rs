@@ -25,6 +25,8 @@ pub(crate) struct Injector {
     pub(super) blockade: Blockade,
     /// The crashes that take effect with the one for which their node waits.
     pub(super) queued_crashes: Vec<(NodeId, PendingCrash)>,
+    /// The nodes that count against the failure limits of a design.
+    pub(super) failed: Vec<NodeId>,
 }
 
 impl Injector {
@@ -38,6 +40,7 @@ impl Injector {
             degrades: Degrades::default(),
             blockade: Blockade::default(),
             queued_crashes: Vec::new(),
+            failed: Vec::new(),
         }
     }
 
@@ -98,11 +101,14 @@ impl Injector {
         }
 
         // A fault that waits for a leader disturbs nothing, so it must not restart the time limit for an election.
-        let Some(nodes) = self.resolve(world, planned) else {
+        let Some(mut nodes) = self.resolve(world, planned) else {
             world.agenda.count_of(planned).deferred += 1;
             self.targets.wait(planned);
             return world.transport.awaiting_leader.push(planned);
         };
+        if !self.keep_within_failures(world, planned, &mut nodes) {
+            return;
+        }
         world.transport.disturbed = true;
 
         // A node without processes ends as in a crash. Only its connections show the difference.
@@ -155,6 +161,15 @@ impl Injector {
         if !fault.kind.is_repair() {
             world.resume_clients(planned);
         }
+    }
+
+    /// Removes the nodes that a crash must spare. Returns whether the fault still happens.
+    fn keep_within_failures(&mut self, world: &mut World, planned: usize, nodes: &mut Vec<NodeId>) -> bool {
+        if !matches!(&world.agenda.declared(planned).kind, Kind::Crash(crash) if crash.within_failures) {
+            return true;
+        }
+        nodes.retain(|node| self.reserve_failure(world, *node));
+        !nodes.is_empty()
     }
 
     /// Carries out the action of the occurrence `by`.

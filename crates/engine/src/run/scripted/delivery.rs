@@ -31,6 +31,9 @@ impl ScriptedRun {
             return false;
         };
         self.transport.traffic.delivered += 1;
+        if let Some(undelivered) = &mut self.transport.undelivered {
+            undelivered.retain(|other| *other != (channel, number));
+        }
         self.nodes.deliver(&envelope, &mut self.cluster, &mut self.transport);
         true
     }

@@ -13,6 +13,7 @@ use crate::run::scripted::names::{Channel, Name, Names};
 use crate::run::scripted::origins::{Origins, TimerKind, kind_of_timer};
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap, Span};
+use std::collections::VecDeque;
 use std::fmt::Debug;
 
 /// A timer that a node has ever set.
@@ -50,6 +51,8 @@ pub(in crate::run) struct ScriptedTransport {
     pub early_timer: Option<String>,
     /// The step in which each message was sent. Recorded only for [`subset`](crate::run::subset).
     pub origins: Option<Origins>,
+    /// The messages that have never arrived, in the order of their sending. Recorded only for a calm.
+    pub undelivered: Option<VecDeque<(Channel, u64)>>,
     pub cuts: Vec<(Vec<NodeId>, Vec<NodeId>)>,
     pub traffic: Traffic,
     pub clients: PlayedClients,
@@ -69,6 +72,7 @@ impl ScriptedTransport {
             timers_are_free: true,
             early_timer: None,
             origins: None,
+            undelivered: None,
             cuts: Vec::new(),
             traffic: Traffic::default(),
             clients,
@@ -116,6 +120,9 @@ impl Transport for ScriptedTransport {
         sent.push(Some(Envelope { from, to, number: *carried, message: id }));
         if let Some(origins) = &mut self.origins {
             origins.sent(channel, sent.len() as u64);
+        }
+        if let Some(undelivered) = &mut self.undelivered {
+            undelivered.push_back((channel, sent.len() as u64));
         }
         // A schedule can deliver a message any number of times.
         Sending { fate: Sent::OnItsWay, number: *carried, copies: u32::MAX }

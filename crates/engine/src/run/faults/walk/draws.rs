@@ -58,7 +58,8 @@ impl Injector {
         let inside = walk.happens(250).then(|| CrashPoint::Effects(1 + walk.draws.below(6) as u32));
         let remains = pick(&[Remains::Nothing, Remains::First(walk.draws.next_word())], &mut walk.draws);
 
-        if world.cluster.is_up(node) && world.transport.pending_crashes[node.index()].is_none() {
+        let is_free = world.cluster.is_up(node) && world.transport.pending_crashes[node.index()].is_none();
+        if is_free && self.reserve_failure(world, node) {
             self.crash_target(world, node, PendingCrash { by, length, inside, again: None, remains });
         }
     }

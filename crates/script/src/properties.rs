@@ -1,0 +1,151 @@
+//! Evaluates a property, unless all that it has read last time is still the same.
+
+use crate::actor::{Scripted, fields_of};
+use crate::data::{Data, Kind};
+use crate::natives::SAVED;
+use crate::restore::frozen;
+use crate::shared::Shared;
+use crate::view::View;
+use rquickjs::{Array, Result, Value};
+use splitbrain_core::node::NodeId;
+use splitbrain_simple::{Call, Nodes, Status};
+use std::rc::Rc;
+
+/// A property that reads more fields of the nodes counts as one that reads all.
+const FIELDS_MAX: usize = 16;
+
+/// The name of the history in the paths of its fields.
+pub(crate) const HISTORY: &str = "history";
+
+/// What a property is about. Memories and disks are indexed by node.
+pub(crate) struct Sight {
+    pub memories: Vec<Option<Scripted>>,
+    pub disks: Vec<Option<Scripted>>,
+    pub history: Data,
+}
+
+/// What a property has read of its sight.
+#[derive(Clone, Default)]
+pub(crate) struct Reads {
+    /// The fields of whole states, in memories or on disks.
+    fields: Vec<Data>,
+    pub needs_all: bool,
+    needs_disks: bool,
+    needs_history: bool,
+}
+
+/// The last result of a property.
+pub(crate) struct Known {
+    pub holds: bool,
+    pub sight: Rc<Sight>,
+    pub reads: Reads,
+}
+
+/// The history as the last property has seen it. Most of its calls stay the same.
+#[derive(Default)]
+pub(crate) struct History {
+    calls: Vec<Rc<Call<Scripted>>>,
+    data: Data,
+}
+
+impl Reads {
+    pub fn note(&mut self, field: &Data) {
+        if !self.needs_all && !self.fields.contains(field) {
+            self.fields.push(field.clone());
+            self.needs_all = self.fields.len() > FIELDS_MAX;
+        }
+    }
+
+    fn are_same(&self, one: Option<&Scripted>, other: Option<&Scripted>) -> bool {
+        let (one, other) = (one.map(Scripted::data), other.map(Scripted::data));
+        match one.and_then(Data::as_object).zip(other.and_then(Data::as_object)) {
+            Some((one, other)) if !self.needs_all && !std::ptr::eq(one, other) => {
+                self.fields.iter().all(|field| one.get(field) == other.get(field))
+            }
+            Some(_) | None => one == other,
+        }
+    }
+}
+
+impl Known {
+    /// Returns whether the property would read the same again.
+    pub fn holds_for(&self, nodes: &Nodes<Scripted>, history: &Data) -> bool {
+        let Known { sight, reads, .. } = self;
+        let are_same = |id: NodeId| {
+            reads.are_same(sight.memories[id.index()].as_ref(), nodes.get(id))
+                && (!reads.needs_disks || reads.are_same(sight.disks[id.index()].as_ref(), nodes.saved(id)))
+        };
+        nodes.ids().all(are_same) && (!reads.needs_history || sight.history == *history)
+    }
+}
+
+impl Sight {
+    pub fn of(nodes: &Nodes<Scripted>, history: Data) -> Rc<Self> {
+        let memories = nodes.ids().map(|id| nodes.get(id).cloned()).collect();
+        Rc::new(Sight { memories, disks: nodes.ids().map(|id| nodes.saved(id).cloned()).collect(), history })
+    }
+
+    /// Returns the frozen states, with a hole for each that is missing.
+    pub fn show_memories<'js>(&self, shared: &Shared<'js>) -> Result<Array<'js>> {
+        show(shared, &self.memories, Scripted::owner)
+    }
+
+    pub fn show_disks<'js>(&self, shared: &Shared<'js>) -> Result<Array<'js>> {
+        shared.reads.borrow_mut().needs_disks = true;
+        show(shared, &self.disks, |_| SAVED)
+    }
+
+    pub fn show_history<'js>(&self, shared: &Shared<'js>) -> Result<Value<'js>> {
+        shared.reads.borrow_mut().needs_history = true;
+        frozen(shared, &self.history, shared.root(HISTORY))
+    }
+}
+
+fn show<'js>(shared: &Shared<'js>, states: &[Option<Scripted>], owner: fn(&Scripted) -> &str) -> Result<Array<'js>> {
+    let values = Array::new(shared.ctx().clone())?;
+    for (place, state) in states.iter().enumerate() {
+        let value = state.as_ref().map(|state| frozen(shared, state.data(), shared.root(owner(state)))).transpose()?;
+        if let Some(view) = value.as_ref().and_then(|value| value.as_object()?.as_class::<View>()) {
+            view.borrow_mut().is_root = true;
+        }
+        values.set(place, value)?;
+    }
+    Ok(values)
+}
+
+impl History {
+    /// Returns the calls as an array of objects.
+    pub fn update(&mut self, calls: &[Rc<Call<Scripted>>]) -> Data {
+        let is_same = |place: usize| self.calls.get(place).is_some_and(|known| Rc::ptr_eq(known, &calls[place]));
+        let known = self.data.as_collection();
+        if known.is_none() || self.calls.len() != calls.len() || !(0..calls.len()).all(is_same) {
+            let item = |place: usize| match known.filter(|_| is_same(place)) {
+                Some(known) => known.values[place].clone(),
+                None => describe(&calls[place]),
+            };
+            self.data = Data::collection(Kind::Array, Rc::default(), (0..calls.len()).map(item).collect());
+            self.calls = calls.to_vec();
+        }
+        self.data.clone()
+    }
+}
+
+fn describe(Call { id, request, asked, status, result }: &Call<Scripted>) -> Data {
+    let (word, answer) = match *status {
+        Status::Open => ("open", None),
+        Status::Replied(node, at) => ("replied", Some((node, at))),
+        Status::Refused(node, at) => ("refused", Some((node, at))),
+    };
+    let result = result.as_ref().filter(|_| word == "replied").map(|result| result.data().clone());
+
+    let mut fields = fields_of(*id, *request);
+    fields.extend([
+        ("client", Data::text(&id.client.to_string())),
+        ("status", Data::text(word)),
+        ("result", result.unwrap_or_default()),
+        ("node", answer.map_or(Data::Null, |(node, _)| Data::text(&node.to_string()))),
+        ("asked", Data::number((*asked).into())),
+        ("answered", Data::number(answer.map_or(f64::INFINITY, |(_, at)| at.into()))),
+    ]);
+    Data::object(fields)
+}

@@ -1,0 +1,127 @@
+//! What the views and the functions of Rust share within one interpreter.
+
+use crate::data::{Data, Keys};
+use crate::mistake::site_of_caller;
+use crate::properties::{Reads, Sight};
+use crate::record::{Owner, Record};
+use crate::source::{Source, Word};
+use rquickjs::runtime::UserDataGuard;
+use rquickjs::{Array, Atom, Ctx, Exception, Function, Object, Result};
+use splitbrain_core::compact::Lookup;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// The interpreter forgets the keys that it knows when it has so many.
+const KEYS_MAX: usize = 10_000;
+
+/// A read that finds nothing takes two calls to get here. After more, it is one of the prelude.
+const CALLS_MAX: usize = 2;
+
+pub(crate) struct Shared<'js> {
+    /// The object `host` of the prelude, once that has run.
+    pub host: OnceCell<Object<'js>>,
+    /// `Object.prototype` and `Array.prototype`.
+    pub plain: Object<'js>,
+    pub array: Option<Object<'js>>,
+    pub no_keys: Rc<Keys>,
+    source: Arc<Source>,
+    keys: RefCell<Lookup<Atom<'js>, Key>>,
+
+    pub record: RefCell<Record>,
+    /// What the running property can see, and what it has read of that.
+    pub sight: RefCell<Option<Rc<Sight>>>,
+    pub reads: RefCell<Reads>,
+    /// Whether the views remember their reads for the evidence.
+    pub is_explaining: Cell<bool>,
+}
+
+/// The key of a field.
+#[derive(Clone)]
+pub(crate) struct Key {
+    /// Undefined for a symbol.
+    pub name: Data,
+    /// `None` unless the script has this name.
+    pub word: Option<Word>,
+    /// Whether every object has it, such as `toString`.
+    pub is_inherited: bool,
+}
+
+impl<'js> Shared<'js> {
+    pub fn new(ctx: &Ctx<'js>, source: Arc<Source>) -> Result<Self> {
+        Ok(Shared {
+            host: OnceCell::new(),
+            plain: Object::new(ctx.clone())?.get_prototype().expect("an object has a prototype"),
+            array: Array::new(ctx.clone())?.as_object().get_prototype(),
+            no_keys: Rc::default(),
+            keys: RefCell::new(Lookup::new()),
+            record: RefCell::new(Record::new(source.clone())),
+            source,
+            sight: RefCell::new(None),
+            reads: RefCell::default(),
+            is_explaining: Cell::new(false),
+        })
+    }
+
+    pub fn of<'c>(ctx: &'c Ctx<'js>) -> UserDataGuard<'c, Self> {
+        ctx.userdata().expect("every interpreter has this")
+    }
+
+    pub fn ctx(&self) -> &Ctx<'js> {
+        self.plain.ctx()
+    }
+
+    /// Returns a function of the prelude.
+    pub fn function(&self, name: &str) -> Result<Function<'js>> {
+        self.host.get().expect("the prelude has run").get(name)
+    }
+
+    pub fn key(&self, atom: &Atom<'js>) -> Result<Key> {
+        if let Some(key) = self.keys.borrow().get(atom) {
+            return Ok(key.clone());
+        }
+
+        let is_inherited = self.plain.contains_key(atom.clone())?;
+        let key = match atom.to_value()?.is_symbol() {
+            true => Key { name: Data::Undefined, word: None, is_inherited },
+            false => {
+                let why = "found a key with half of a surrogate pair, expected a whole text";
+                let name = atom.to_string().map_err(|_| Exception::throw_message(self.ctx(), why))?;
+                Key { name: Data::text(&name), word: self.source.word(&name), is_inherited }
+            }
+        };
+
+        let mut keys = self.keys.borrow_mut();
+        if keys.len() == KEYS_MAX {
+            *keys = Lookup::new();
+        }
+        keys.insert(atom.clone(), key.clone());
+        Ok(key)
+    }
+
+    /// Returns the word of a key that is not in the interpreter.
+    pub fn word(&self, name: &Data) -> Option<Word> {
+        self.source.word(&name.as_text()?.text)
+    }
+
+    pub fn root(&self, name: &str) -> Owner {
+        self.record.borrow_mut().root(name)
+    }
+
+    pub fn part(&self, owner: Owner, field: Option<Word>) -> Owner {
+        self.record.borrow_mut().part(owner, field)
+    }
+
+    pub fn note_read(&self, owner: Owner, field: Word, is_found: bool) {
+        // The search for a site runs code of the interpreter, which can read fields too.
+        if is_found {
+            let is_watched = self.record.borrow().is_watched(field);
+            let site = is_watched.then(|| site_of_caller(self.ctx(), CALLS_MAX)).flatten();
+            return self.record.borrow_mut().found(owner, field, site);
+        }
+        let is_new = self.record.borrow_mut().is_new_miss(owner, field);
+        if let Some(site) = is_new.then(|| site_of_caller(self.ctx(), CALLS_MAX)).flatten() {
+            self.record.borrow_mut().missed(owner, field, site);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! A slip in a name must not make a script pass, and a correct script must get no alarm.
+
+use crate::scripts::MISTAKES;
+use crate::{expect_in, folder, program};
+use std::fs::{read_to_string, write};
+use std::path::{Path, PathBuf};
+
+/// Every node leads after one vote.
+const TWO_LEADERS: &str = r#"protocol({
+  start(cx) {
+    cx.setTimer("stand", [100, 200]);
+    return { role: "follower", term: 0, votes: [] };
+  },
+  timers: {
+    stand(node, _, cx) {
+      node.term = 1;
+      cx.broadcast("Ask", { term: node.term });
+    },
+  },
+  messages: {
+    Ask(node, m, cx) {
+      cx.send(cx.from, "Vote", { term: m.term });
+    },
+    Vote(node, m, cx) {
+      if (m.term === node.term && !node.votes.includes(cx.from)) node.votes.push(cx.from);
+      if (node.votes.length >= 1) node.role = "leader";
+    },
+  },
+  always: { "one leader": (nodes) => nodes.filter((n) => n.role === "leader").length <= 1 },
+});
+"#;
+
+/// With this change, only n1 stands.
+const REPAIR: [&str; 2] = ["    cx.setTimer(\"stand", "    if (cx.index === 0) cx.setTimer(\"stand"];
+
+fn changed(name: &str, changes: &[[&str; 2]]) -> PathBuf {
+    let folder = folder(&format!("slip-{name}"));
+    let apply = |script: String, [from, to]: &[&str; 2]| {
+        assert!(script.contains(from), "{name}: {from}");
+        script.replace(from, to)
+    };
+    write(folder.join("s.js"), changes.iter().fold(TWO_LEADERS.to_owned(), apply)).unwrap();
+    folder
+}
+
+/// A name, the slip, and what the result must say.
+const SLIPS: [(&str, &[[&str; 2]], &str); 15] = [
+    ("dot", &[["n.role", "n.rolle"]], "s.js:21: `rolle` is read, but no `node` has it; did you mean `role`?"),
+    ("pattern", &[["(n) => n.role", "({ rolle }) => rolle"]], "s.js:21: `rolle` is read"),
+    ("string", &[["n.role", "n['rolle']"]], "s.js:21: `rolle` is read"),
+    (
+        "set",
+        &[["[] }", "new Set() }"], ["includes", "has"], ["push", "add"]],
+        "s.js:18: `length` is read, but no `Set`",
+    ),
+    (
+        "array",
+        &[["votes.length", "votes.size"]],
+        "s.js:18: `size` is read, but no `Array` has it; did you mean `length`?",
+    ),
+    ("write", &[["node.role =", "node.rol ="]], "s.js:18: `node.rol` is written, but never read; did you mean `role`?"),
+    ("message", &[["{ term: m.term }", "{ granted: true }"]], "s.js:17: `term` is read, but no `Vote` has it"),
+    (
+        "context",
+        &[[">= 1", ">= cx.node?.length"]],
+        "s.js:18: `node` is read, but no `cx` has it; did you mean `nodes`?",
+    ),
+    ("node", &[["nodes.filter(", "!nodes.n7 || nodes.filter("]], "s.js:21: `n7` is read, but no `nodes` has it"),
+    ("capital", &[["nodes.filter(", "!nodes.N1 || nodes.filter("]], "s.js:21: `N1` is read, but no `nodes` has it"),
+    ("chain", &[["n.role", "n?.['rolle']"]], "s.js:21: `rolle` is read"),
+    ("in", &[["n.role ===", "'rolle' in n && n.role ==="]], "s.js:21: `rolle` is read"),
+    ("local", &[["nodes.filter((n) => n.role", "nodes.filter((n) => ({ is: n.role }).si"]], "no object has it"),
+    ("constant", &[["protocol({", "const A = { few: 1 }; protocol({"], [">= 1", ">= A.fwe"]], "s.js:18: `fwe` is read"),
+    ("handler", &[["cx.send(", "if (m.term > 1) cx.send("]], "s.js:16: the handler `Vote` never runs"),
+];
+
+#[test]
+fn a_slip_makes_a_hunt_vacuous() {
+    expect_in(&changed("none", &[]), "hunt s.js --no-shrink", 1, "n1: role = \"leader\" (since step ");
+    for (name, slip, message) in [SLIPS[0], SLIPS[3]] {
+        let folder = changed(name, slip);
+        expect_in(&folder, "hunt s.js --seeds 0..1", 5, message);
+    }
+}
+
+#[test]
+#[ignore = "core: `.ci/run core` runs it"]
+fn every_command_reports_every_kind_of_slip() {
+    SLIPS.iter().for_each(|(name, slip, message)| {
+        let folder = changed(&format!("all-{name}"), slip);
+        expect_in(&folder, "hunt s.js --seeds 0..10", 5, message);
+        expect_in(&folder, "explore s.js --crashes 0", 5, message);
+    });
+
+    let (_, slip, message) = SLIPS[0];
+    let folder = changed("warnings", slip);
+    for command in ["run s.js", "sweep s.js --seeds 0..3", "sweep s.js --swarm --seeds 0..3"] {
+        expect_in(&folder, command, 0, &format!("warning: {message}"));
+    }
+    for shard in ["1/2", "2/2"] {
+        expect_in(&folder, &format!("hunt s.js --seeds 0..4 --results parts --shard {shard}"), 0, "");
+    }
+    expect_in(&folder, "merge parts", 5, message);
+}
+
+#[test]
+fn a_key_or_a_function_must_not_replace_an_earlier_one() {
+    for (name, slip, message) in [
+        ("always", ["\n});", "\n  always: { other: () => true },\n});"], "key `always` again"),
+        ("handler", ["    Vote(", "    Ask() {},\n    Vote("], "it replaces that of line 13"),
+        ("quoted", ["term: 0,", "term: 0, /* } */ 'term': `${{ a: 1 }.a}`,"], "key `term` again"),
+        ("function", ["protocol({", "function f() {}\nfunction f() {}\nprotocol({"], "function `f` again"),
+    ] {
+        expect_in(&changed(&format!("twice-{name}"), &[slip]), "hunt s.js", 2, message);
+    }
+
+    let code = "const { a: x, a: y } = { a: /[/{]a:,a:/ }, f = () => 4 / 2; { f(), f(), f(); }\nprotocol({";
+    expect_in(&changed("once", &[REPAIR, ["protocol({", code]]), "run s.js", 0, "verdict    pass");
+}
+
+#[test]
+#[ignore = "core: `.ci/run core` runs it"]
+fn a_correct_script_gets_no_alarm() {
+    let recovers = [
+        ["    return {", "    if (cx.saved) cx.broadcast('Back');\n    cx.save(true);\n    return {"],
+        ["    Ask(", "    Back(node) { node.doubts = true; },\n    Ask("],
+        ["node.term = 1;", "node.term = node.doubts ? 2 : 1;"],
+    ];
+    let helper = [
+        ["protocol({", "const isOld = (node, m) => m.since < node.term;\nprotocol({"],
+        ["(node, m, cx) {", "(node, m, cx) { if (isOld(node, m)) return;"],
+        ["{ term: node.term }", "{ term: node.term, since: 1 }"],
+    ];
+    let tables = [
+        ["votes: []", "votes: [], seen: {}, picture: 1"],
+        ["node.term = 1;", "node.term = node.seen[node.role] ?? node.seen.n2 ?? ({ stand: 1 })[node.role] ?? 1;"],
+    ];
+    let named = [["n.role ===", "!n.never && n.role ==="], ["    Ask(", "    Later() {},\n    Ask("]];
+    let cases: [(&str, &[[&str; 2]], &str, &str); 5] = [
+        (
+            "recovers",
+            &recovers,
+            "assumes: ['no-crashes'],",
+            "the handler `Back` needs faults that this search did not have",
+        ),
+        ("helper", &helper, "", "3 of 3 handlers"),
+        ("tables", &tables, "", "nothing reads `picture`"),
+        ("named", &named, "optional: ['never', 'Later'],", "3 of 4 handlers"),
+        ("plain", &[], "", "3 of 3 handlers; 3 of 3 fields"),
+    ];
+    cases.iter().for_each(|(name, changes, keys, part)| {
+        let keys = format!("protocol({{ {keys}");
+        let folder = changed(&format!("right-{name}"), &[&[REPAIR], *changes, &[["protocol({", &*keys]]].concat());
+        for command in ["hunt s.js --seeds 0..25", "explore s.js --crashes 0"] {
+            let report = expect_in(&folder, command, 0, part);
+            assert!(!report.contains("warning"), "{report}");
+        }
+    });
+    expect_in(&changed("unknown", &[["protocol({", "protocol({ optional: ['x'],"]]), "run s.js", 2, "of the script");
+}
+
+/// Returns three lists of scripts: with one name misspelt, with one dropped, and with one repeated.
+fn with_one_slip(script: &str) -> [Vec<String>; 3] {
+    let mut slips = [(); 3].map(|()| Vec::new());
+    let mut offset = 0;
+    for line in script.split_inclusive('\n') {
+        let code = if line.trim_start().starts_with(['/', '*']) { "" } else { line.split("//").next().unwrap() };
+        for word in code.split(|letter: char| !letter.is_alphabetic()).filter(|word| word.len() > 3) {
+            let column = word.as_ptr() as usize - line.as_ptr() as usize;
+            let (before, after) = (&script[..offset + column], &script[offset + column + word.len()..]);
+            let is_field = before.ends_with('.') && !before.ends_with("..");
+            let is_key = before.ends_with("{ ") && after.starts_with([':', ',', ' ']) && !before.ends_with("? { ");
+
+            if is_field || is_key {
+                slips[0].push(format!("{before}{}{}{after}", &word[..word.len() - 2], &word[word.len() - 1..]));
+            }
+            if is_field {
+                slips[1].push(format!("{}{after}", before.trim_end_matches(['.', '?'])));
+            }
+            if is_key && after.starts_with(':') {
+                slips[2].push(format!("{before}{word}: null, {word}{after}"));
+            }
+        }
+        offset += line.len();
+    }
+    slips
+}
+
+#[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
+fn none_of_sixty_slips_hides_the_bug_of_a_script() {
+    let mut scripts = Vec::new();
+    for (name, [right, wrong], ..) in MISTAKES {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("examples/scripts/{name}.js"));
+        let slips = with_one_slip(&read_to_string(path).unwrap().replacen(right, wrong, 1));
+        for (all, count) in slips.iter().zip([6, 4, 2]) {
+            scripts.extend((0..count).map(|number| all[(2 * number + 1) * all.len() / (2 * count)].clone()));
+        }
+    }
+    assert_eq!(scripts.len(), 60);
+
+    scripts.iter().enumerate().for_each(|(number, script)| {
+        let folder = folder(&format!("slip-{number}"));
+        write(folder.join("s.js"), script).unwrap();
+        let output = program().current_dir(folder).args(["hunt", "s.js", "--no-shrink"]).output().unwrap();
+        assert!(matches!(output.status.code(), Some(1 | 2 | 3 | 5)), "{}\n{script}", output.status);
+    });
+}
+
+#[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
+fn the_correct_scripts_pass_a_default_hunt_without_a_warning() {
+    for (name, ..) in MISTAKES {
+        let ran = crate::splitbrain(&["hunt", &format!("examples/scripts/{name}.js")]);
+        assert!(
+            ran.code == 0 && !ran.err.contains("warning") && ran.value("seeds").starts_with("1,000"),
+            "{}",
+            ran.out
+        );
+    }
+}
+
+#[test]
+fn a_key_in_brackets_after_a_map_is_an_error() {
+    let slip = [["[] }", "new Map() }"], ["votes.includes(cx.from)", "votes[cx.from]"]];
+    expect_in(&changed("brackets", &slip), "run s.js", 1, "on a Map, expected `.get(…)`");
+}
