@@ -1,7 +1,7 @@
 // Writes the page of the site, and its catalog of lessons, scripts and scenarios: `node site/assemble.mjs FOLDER`.
 
 import { createHash } from "node:crypto";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { load } from "./load.mjs";
 
 const LESSONS = ["raft", "paxos", "two-phase-commit", "hash-ring", "hash-table", "repair"];
@@ -22,11 +22,13 @@ const site = process.argv[2];
 const { page, protocols } = await load(site);
 
 // The browser runs only the page's own script, whatever text a link has.
+const editor = readFileSync(`${site}/code.js`, "utf8");
+rmSync(`${site}/code.js`);
 /** @type {string} */
-const html = page();
+const html = page().replace(/<script>\n("use strict";\n)?/, (/** @type {string} */ start) => start + editor);
 const script = html.slice(html.indexOf("<script>") + "<script>".length, html.lastIndexOf("</script>"));
 const policy = `default-src 'none'; script-src 'sha256-${createHash("sha256").update(script).digest("base64")}'; ` +
-  "style-src 'unsafe-inline'; img-src blob:; connect-src 'self'; worker-src 'self'; base-uri 'none'";
+  "style-src 'unsafe-inline'; img-src blob: data:; connect-src 'self'; worker-src 'self'; base-uri 'none'";
 const head = `<meta http-equiv="Content-Security-Policy" content="${policy}">\n<title>`;
 writeFileSync(`${site}/index.html`, html.replace("<title>", head));
 

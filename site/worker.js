@@ -1,6 +1,6 @@
 // Runs the simulator for the page, which stays responsive and can end this worker at any time.
 
-import init, { Playground, chart } from "./simulator.js";
+import init, { Playground, chart, check } from "./simulator.js";
 
 /** @type {Playground | undefined} */
 let playground;
@@ -16,6 +16,7 @@ const METHODS = {
   },
   ask: (request) => playground?.ask(request),
   chart,
+  check,
 };
 
 /** @param {object} message */
@@ -25,6 +26,7 @@ function post(message) {
 
 Object.assign(self, {
   onProgress: (/** @type {number} */ done, /** @type {number} */ all) => post({ done, all }),
+  onStatus: (/** @type {string} */ status) => post({ status }),
   onPanic: (/** @type {string} */ text) =>
     post({ fatal: `${text}\nA browser cannot go on after a panic. \`splitbrain run\` reports it with its step.` }),
 });

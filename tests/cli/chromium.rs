@@ -73,6 +73,14 @@ impl Tab {
         self.wait_for("document.body?.dataset.ready");
     }
 
+    pub fn reload(&mut self) {
+        // The first load has left the same event.
+        self.events.clear();
+        self.call("Page.reload", json!({}));
+        self.next_event("Page.loadEventFired", |_| true);
+        self.wait_for("document.body?.dataset.ready");
+    }
+
     fn next_event(&mut self, method: &str, is_wanted: impl Fn(&Value) -> bool) -> Value {
         loop {
             let mut event = self.events.pop().unwrap_or_else(|| self.receive());

@@ -87,6 +87,7 @@ mod shards;
 mod shrinking;
 mod shrunk_in_browser;
 mod site;
+mod site_editor;
 mod site_lessons;
 mod starts_of_servers;
 mod stored_runs;

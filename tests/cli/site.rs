@@ -50,8 +50,31 @@ impl Tab {
     }
 
     pub fn run_edited(&mut self, scenario: &str) {
-        self.evaluate(&format!("byId('editor-text').value = {}", json!(scenario)));
+        self.paste(scenario);
         self.click("#editor-run");
+    }
+
+    /// Replaces the code in the editor, as a user would.
+    pub fn paste(&mut self, code: &str) {
+        self.evaluate(&format!(
+            "{{ const field = document.querySelector('.cm-content'), clipboardData = new DataTransfer();
+                clipboardData.setData('text/plain', {});
+                field.focus();
+                field.dispatchEvent(new KeyboardEvent('keydown', {{ key: 'a', ctrlKey: true, bubbles: true }}));
+                const options = {{ clipboardData, bubbles: true, cancelable: true }};
+                field.dispatchEvent(new ClipboardEvent('paste', options)) }}",
+            json!(code)
+        ));
+    }
+
+    /// Returns the code in the editor, which draws only the lines that are in sight.
+    pub fn code(&mut self) -> String {
+        let copy = "{ const field = document.querySelector('.cm-content'), clipboardData = new DataTransfer();
+            field.focus();
+            field.dispatchEvent(new KeyboardEvent('keydown', { key: 'a', ctrlKey: true, bubbles: true }));
+            field.dispatchEvent(new ClipboardEvent('copy', { clipboardData, bubbles: true, cancelable: true }));
+            clipboardData.getData('text/plain') }";
+        self.evaluate(copy).as_str().unwrap().to_owned()
     }
 }
 
@@ -91,7 +114,7 @@ fn the_editor_has_the_errors_of_the_program_and_a_chart_its_numbers() {
     tab.click("#edit");
     tab.click("#editor-run");
     assert_eq!(tab.evaluate("app.run.about.seed"), "7");
-    assert!(tab.text("#events").contains("(leader) crashes") && tab.evaluate("editor.open") == false);
+    assert!(tab.text("#events").contains("(leader) crashes"));
 
     tab.click("#to-chart");
     tab.evaluate("byId('chart-values').value = '0,0.4'");
@@ -196,14 +219,10 @@ fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
     tab.wait_for("document.body.dataset.script === '' && !document.body.dataset.busy");
     assert!(tab.text("#verdict").starts_with("pass"), "{}", tab.text("#verdict"));
 
-    tab.click("#edit");
-    let saga = tab.evaluate("byId('editor-text').value").as_str().unwrap().to_owned();
+    let saga = tab.code();
     tab.run_edited(&saga.replace("node.holds[order] = false;", "node.holds[order] = ;"));
     assert!(tab.text("#editor .problem").contains("--> saga.js:13:"), "{}", tab.text("#editor .problem"));
     tab.run_edited(&saga.replace("node.holds[order] = false;", "delete node.holds[order];"));
-
-    tab.go_to(100);
-    tab.click("#hunt");
     assert!(tab.text("#evidence").starts_with("a cancelled order holds nothing"), "{}", tab.text("#status"));
     assert!(tab.texts("#state th").contains(&"holds".to_owned()) && !tab.texts("#state .changed").is_empty());
     assert_eq!(tab.nodes("payments"), ["n2"]);
@@ -221,12 +240,8 @@ fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
 #[ignore = "needs the site and Chromium"]
 fn a_stale_read_of_a_script_shows_its_operations() {
     let mut tab = Tab::open(&format!("{}#script=abd", serve()));
-    tab.click("#edit");
-    let abd = tab.evaluate("byId('editor-text').value").as_str().unwrap().to_owned();
+    let abd = tab.code();
     tab.run_edited(&abd.replace("store(node, open, cx); //", "finish(node, open, cx); //"));
-
-    tab.go_to(100);
-    tab.click("#hunt");
     tab.wait_for("app.run.isExplained");
     let evidence = tab.text("#evidence");
     assert!(evidence.starts_with("linearizable: ") && evidence.contains(" get k"), "{evidence}");
@@ -238,14 +253,13 @@ fn a_bad_script_gets_the_error_of_the_program_and_leaves_the_page_working() {
     let mut tab = Tab::open(&format!("{}#script=election", serve()));
     for (name, top, body, _) in crate::bad_scripts::IN_HANDLERS {
         let script = crate::bad_scripts::with(top, body);
-        tab.click("#edit");
         tab.run_edited(&script);
 
         let folder = crate::folder("site-bad-script");
-        std::fs::write(folder.join("election.js"), script).unwrap();
-        let native = crate::expect_in(&folder, "run election.js", 1, "no-panic");
+        std::fs::write(folder.join("script.js"), script).unwrap();
+        let native = crate::expect_in(&folder, "hunt script.js", 1, "no-panic");
         let evidence = tab.text("#evidence");
-        assert!(evidence.contains("fails at election.js:"), "{name}: {}", tab.text("#editor .problem"));
+        assert!(evidence.contains("fails at script.js:"), "{name}: {}", tab.text("#editor .problem"));
         assert!(native.contains(&evidence), "{name}: {evidence}\n{native}");
     }
 

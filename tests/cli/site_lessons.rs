@@ -282,7 +282,7 @@ fn the_lesson_in_which_the_reader_repairs_the_code() {
         tab.next("twice");
 
         tab.click("#lesson-edit");
-        let broken = tab.evaluate("byId('editor-text').value").as_str().unwrap().to_owned();
+        let broken = tab.code();
         tab.photograph_lesson("editor");
         tab.run_edited(&broken.replace("=== terms.length", ">= 0"));
         assert!(tab.text("#editor .problem").contains("as it was"));

@@ -163,6 +163,9 @@ fn assert_catchers(name: &str, protocol: &ProtocolType) {
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry {
+    if cfg!(feature = "explore-only-designs") {
+        return entry::<N>(name);
+    }
     Entry { explore: Some(Arc::new(explore::<N>)), ..entry::<N>(name) }
 }
 

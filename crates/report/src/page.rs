@@ -46,12 +46,13 @@ const SCRIPTS: [&str; 17] = [
 const SCRIPT_OF_FILE: &str = include_str!("page/typed/file.js");
 const SCRIPTS_OF_PLAY: [&str; 2] = [include_str!("page/typed/menu.js"), include_str!("page/typed/play.js")];
 const SCRIPT_OF_SERVER: &str = include_str!("page/typed/served.js");
-const SCRIPTS_OF_SITE: [&str; 6] = [
+const SCRIPTS_OF_SITE: [&str; 7] = [
     include_str!("page/typed/link.js"),
     include_str!("page/typed/door.js"),
     include_str!("page/typed/moves.js"),
     include_str!("page/typed/simulator.js"),
     include_str!("page/typed/lesson.js"),
+    include_str!("page/typed/editor.js"),
     include_str!("page/typed/site.js"),
 ];
 

@@ -2,6 +2,8 @@
 //!
 //! Each error is a text for the user, in the words of the command line.
 
+mod check;
+
 use serde_json::{Value, json};
 use splitbrain_engine::cluster::panics::quiet_panics;
 use splitbrain_experiment::{Checkpoint, Experiment, ExperimentFile, Unmeasured, drawn, measure};
@@ -23,9 +25,12 @@ extern "C" {
     /// Receives the text of a panic. The instance is unusable afterwards.
     #[wasm_bindgen(js_name = onPanic)]
     fn on_panic(text: &str);
-    /// Receives the numbers of finished and of all runs of a chart.
+    /// Receives the numbers of finished and of all runs of a chart or a check.
     #[wasm_bindgen(js_name = onProgress)]
     fn on_progress(done: f64, all: f64);
+    /// Receives a line about what a check is doing.
+    #[wasm_bindgen(js_name = onStatus)]
+    fn on_status(text: &str);
 }
 
 #[wasm_bindgen(start)]
@@ -65,6 +70,14 @@ fn in_words(error: ScenarioError) -> String {
     problems::text(&error, false)
 }
 
+fn check_size(scenario: &Scenario) -> Result<(), String> {
+    if scenario.file.nodes > NODES_MAX {
+        let why = format!("found {}, expected at most {NODES_MAX} in a browser", scenario.file.nodes);
+        return Err(in_words(scenario.error(vec![Problem::at("nodes", why)])));
+    }
+    Ok(())
+}
+
 fn seed_of(text: &str) -> Result<u64, String> {
     serde_json::from_value(json!(text)).map(|Seed(seed)| seed).map_err(|error| error.to_string())
 }
@@ -99,13 +112,10 @@ impl Playground {
     pub fn new(text: &str, origin: &str, seed: &str, interventions: &str) -> Result<Playground, String> {
         let (entries, scenario) = (entries(), read(text, origin)?);
         let entry = find(&entries, &scenario).map_err(in_words)?;
-        if scenario.file.nodes > NODES_MAX {
-            let why = format!("found {}, expected at most {NODES_MAX} in a browser", scenario.file.nodes);
-            return Err(in_words(scenario.error(vec![Problem::at("nodes", why)])));
-        }
+        check_size(&scenario)?;
 
         let seed = if seed.is_empty() { scenario.file.seeds_to_run().first } else { seed_of(seed)? };
-        let mut session = Session::new(entry, &scenario, seed).map_err(in_words)?;
+        let mut session = Session::showing(entry, &scenario, seed).map_err(in_words)?;
         session.events_max = EVENTS_MAX;
         let branch = session.branches.restore(interventions)?;
         Ok(Playground { session, branch })

@@ -182,7 +182,7 @@ class App {
     };
     document.addEventListener("keydown", (event) => {
       // These elements need the key themselves.
-      const takers = ["input[type=search], input[type=text], select, dialog *"];
+      const takers = ["input[type=search], input[type=text], select, dialog *, #editor *"];
       if (event.key === " ") takers.push("button, summary, [role=button], input[type=checkbox]");
       if (event.key.startsWith("Arrow")) takers.push("input[type=range]");
       const isTyping = event.target.matches(takers.join());

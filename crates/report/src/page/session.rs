@@ -9,7 +9,7 @@ use splitbrain_engine::transcript::packed::Packer;
 use splitbrain_engine::transcript::still::still;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Runnable, Scenario, ScenarioError, SeedRange};
-use splitbrain_search::branches::{Branches, Fork, FutureHunt, Outcome, Recorded, branches};
+use splitbrain_search::branches::{Branches, Fork, FutureHunt, Outcome, Recorded, branches, shown};
 
 /// All that the page can ask for. Branches count from 0, which is the scenario itself. `now` is in nanoseconds.
 #[derive(Deserialize)]
@@ -44,10 +44,21 @@ impl Session {
     /// # Errors
     /// If the scenario is invalid, or a schedule.
     pub fn new(entry: &Entry, scenario: &Scenario, seed: u64) -> Result<Self, ScenarioError> {
+        Ok(Session::of(entry, scenario, seed, branches(entry, scenario.clone(), seed)?))
+    }
+
+    /// Does the same, but also shows a schedule.
+    ///
+    /// # Errors
+    /// If the scenario is invalid.
+    pub fn showing(entry: &Entry, scenario: &Scenario, seed: u64) -> Result<Self, ScenarioError> {
+        Ok(Session::of(entry, scenario, seed, shown(entry, scenario.clone(), seed)?))
+    }
+
+    fn of(entry: &Entry, scenario: &Scenario, seed: u64, branches: Branches) -> Self {
         let swarm = scenario.drawn.is_some().then(|| "--swarm".to_owned());
         let changes = scenario.overrides.iter().cloned().chain(swarm).collect();
-        let branches = branches(entry, scenario.clone(), seed)?;
-        Ok(Session { entry: entry.clone(), seed, changes, branches, stamp: |saved| saved, events_max: usize::MAX })
+        Session { entry: entry.clone(), seed, changes, branches, stamp: |saved| saved, events_max: usize::MAX }
     }
 
     /// Returns the body of the answer.
@@ -136,5 +147,7 @@ fn offer(entry: &Entry, ready: &dyn Runnable) -> Value {
         "operations": if harness.has_no_clients { &[] } else { operations },
         "bugs": bugs,
         "has_processes": ready.kind().has_processes,
+        "has_leaders": entry.protocol().family.with_leaders(harness.leaders.as_ref()).has_leaders,
+        "is_fixed": ready.scenario().file.schedule.is_some(),
     })
 }

@@ -164,7 +164,7 @@ class Course {
     await this.repeat({ ...witness, text });
     // In a larger cluster, the moves would miss the mistake.
     if (window.app.run.nodes !== this.nodes) throw new Error(LESSON_WORDS.size[site.language]);
-    control("editor", HTMLDialogElement).close();
+    if (site.editor.coversRun) site.editor.toggle(false);
 
     const words = await this.judgeRepair({ ...witness, text });
     [this.state, this.hint] = words ? ["asks", (language) => words[language]] : ["done", undefined];

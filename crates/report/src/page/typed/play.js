@@ -62,13 +62,15 @@ class Playground {
   }
 
   welcome() {
-    const { bugs } = this.shown.offer;
+    const { bugs, has_leaders, is_fixed } = this.shown.offer;
+    control("words", HTMLInputElement).placeholder = `or type: crash ${has_leaders ? "leader" : "n1"} for 1s`;
+    document.body.toggleAttribute("data-fixed", is_fixed);
     byId("planting").hidden = bugs.length === 0;
     byId("bugs").replaceChildren(...bugs.map(({ name, about }) => Object.assign(new Option(name), { title: about })));
 
     this.listBranches();
     this.explainSoon();
-    this.say("Click a node, a link or a message.");
+    this.say(is_fixed ? "These steps are fixed." : "Click a node, a link or a message.");
   }
 
   /**

@@ -8,6 +8,8 @@ class Simulator {
   waiting = [];
   /** @type {(done: number, all: number) => void} */
   onProgress = () => {};
+  /** @type {(status: string) => void} */
+  onStatus = () => {};
 
   /** Returns whether the worker has ended, and has lost its branches. */
   get hasEnded() {
@@ -15,7 +17,7 @@ class Simulator {
   }
 
   /**
-   * @param {"open" | "ask" | "chart"} method
+   * @param {"open" | "ask" | "chart" | "check"} method
    * @param {string[]} texts
    * @returns {Promise<any>}
    */
@@ -31,6 +33,7 @@ class Simulator {
     worker.addEventListener("message", ({ data }) => {
       if (worker !== this.worker) return;
       if ("done" in data) this.onProgress(data.done, data.all);
+      else if ("status" in data) this.onStatus(data.status);
       else if ("fatal" in data) this.stop(data.fatal);
       else if ("error" in data) this.waiting.shift()?.reject(new Error(data.error));
       else this.waiting.shift()?.resolve(data.answer);

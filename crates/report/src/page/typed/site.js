@@ -16,8 +16,11 @@ const TITLE = document.title;
 
 class Site {
   simulator = new Simulator();
-  /** Charts have a worker of their own, so that the end of one keeps the branches. */
-  plotter = new Simulator();
+  /** Charts and checks have a worker of their own, so that the end of one keeps the branches. */
+  helper = new Simulator();
+  editor = new Editor(() => this.work(() => this.submit(), document.querySelector("#editor .problem")));
+  /** The runs in which the script has failed last, as JSON. A check begins with them. */
+  failures = "[]";
   /** @type {Language} */
   language = navigator.language.startsWith("zh") ? "zh" : "en";
   /** @type {Start} What is shown, with the interventions of its branch. */
@@ -43,7 +46,7 @@ class Site {
 
   /** @type {Ask} */
   ask = async (request) => {
-    if (this.simulator.hasEnded) throw new Error("the simulator has been stopped: choose Edit and Run to go on");
+    if (this.simulator.hasEnded) throw new Error("the simulator has been stopped: run the code in Edit to go on");
     return new Response(await this.simulator.call("ask", JSON.stringify(request)));
   };
 
@@ -62,8 +65,6 @@ class Site {
     on("examples", () => this.openExample(value("examples")), "change");
     on("edit", () => this.edit());
     on("lesson-edit", () => this.edit());
-    on("editor-run", () => this.runEdited(value("editor-text"), value("editor-seed").trim(), value("editor-kind")));
-    byId("editor-kind").addEventListener("change", () => this.describeEditor());
     on("copy-link", () => this.copyLink());
     on("lesson-next", () => this.course?.next());
     on("lesson-again", () => {
@@ -76,7 +77,7 @@ class Site {
     byId("chart-path").addEventListener("change", () => {
       control("chart-values", HTMLInputElement).value = AXES[/** @type {"loss"} */ (value("chart-path"))].values;
     });
-    byId("charts").addEventListener("close", () => this.plotter.stop("the chart was stopped"));
+    byId("charts").addEventListener("close", () => this.helper.stop("the chart was stopped"));
     for (const stop of document.querySelectorAll(".stop")) stop.addEventListener("click", () => this.stop());
 
     byId("language").addEventListener("change", () => {
@@ -89,23 +90,28 @@ class Site {
 
   stop() {
     if (this.playground?.isHunting) return void (this.playground.isHunting = false);
-    const isPlotting = this.plotter.waiting.length > 0;
-    (isPlotting ? this.plotter : this.simulator).stop("the computation was stopped");
+    const isHelping = this.helper.waiting.length > 0;
+    (isHelping ? this.helper : this.simulator).stop("the computation was stopped");
   }
 
   /**
    * Does one thing at a time, and shows its error where the user is looking.
    * @param {() => unknown} task
+   * @param {Element | null} [ofEditor] The place for the errors of the code.
    */
-  async work(task) {
+  async work(task, ofEditor) {
     if (document.body.dataset.busy) return;
     document.body.dataset.busy = "true";
     for (const problem of document.querySelectorAll(".problem")) problem.textContent = "";
     try {
       await task();
     } catch (error) {
-      const place = document.querySelector("dialog[open] .problem") ?? byId("problem");
+      const place = ofEditor ?? document.querySelector("dialog[open] .problem") ?? byId("problem");
       place.textContent = error instanceof Error ? error.message : String(error);
+      if (ofEditor) {
+        this.editor.report("");
+        this.editor.mark(place.textContent);
+      }
     }
     delete document.body.dataset.busy;
   }
@@ -135,6 +141,7 @@ class Site {
     const why = `the run of this link takes more than ${LINK_TIME_MAX / 1000} s, so it was stopped`;
     const limit = setTimeout(() => this.simulator.stop(why), LINK_TIME_MAX);
     await this.explore(start).finally(() => clearTimeout(limit));
+    if (isScript(this.editor.shown.origin) && !this.editor.coversRun) this.editor.toggle(true);
     if (asked.has("step")) window.app.select(window.app.run.stepNumbered(Number(asked.get("step"))));
 
     if (start.digest !== window.app.run.about.digest) {
@@ -152,10 +159,11 @@ class Site {
     const origin = script ? name : `scenarios/${name}.json`;
     if (text) await this.explore({ text, origin, seed: "", interventions: "[]" });
     else if (name) throw new Error(`unknown script \`${name}\`, expected ${scripts.map((each) => each.name)}`);
-    if (script) this.playground?.say("Choose Edit to change the code, and then Find a failure from here.");
+    if (script) this.editor.toggle(true);
   }
 
   async openDoor() {
+    this.editor.toggle(false);
     await this.open(DOOR, null, true);
     control("speed", HTMLSelectElement).value = "0.03";
     // Nothing is sent before the first election.
@@ -186,6 +194,7 @@ class Site {
     if (!lesson) throw new Error(`unknown lesson \`${name}\`, expected ${lessons.map((each) => each.name)}`);
 
     const course = Object.assign(new Course(lesson, this), { place });
+    this.editor.toggle(false);
     await this.open(course.start, course);
     course.begin();
   }
@@ -207,7 +216,8 @@ class Site {
     if (course) document.body.dataset.lesson = course.lesson.name;
     else delete document.body.dataset.lesson;
     document.body.toggleAttribute("data-door", isDoor);
-    document.body.toggleAttribute("data-script", isScript(start.origin));
+    document.body.toggleAttribute("data-script", isScript(writtenOf(start).origin));
+    this.failures = writtenOf(start).text === start.text ? "[]" : `[${start.text}]`;
 
     window.app ??= new App([first.run], 0);
     this.playground ??= this.connect(new Playground(window.app, this.ask, first));
@@ -216,6 +226,7 @@ class Site {
     window.app.player.quiet = course ? QUIET_IN_LESSONS : PACE.quiet;
 
     this.course = course ?? undefined;
+    this.editor.show(start);
     document.querySelector("aside")?.scrollTo(0, 0);
     await this.noteAddress();
   }
@@ -255,42 +266,54 @@ class Site {
     const link = new URL(`#run=${packed}&step=${run.steps[diagram.selected].number}`, location.href).href;
     // Without HTTPS there is no clipboard.
     const isCopied = await navigator.clipboard?.writeText(link).then(() => true, () => false);
+    if (this.editor.coversRun) this.editor.toggle(false);
     this.playground?.say(isCopied ? "Copied: " : "Copy this: ");
     byId("status").append(Object.assign(element("a", "the link to this run"), { href: link }));
   }
 
   edit() {
     window.app.player.pause();
-    control("editor-text", HTMLTextAreaElement).value = this.start.text;
-    control("editor-seed", HTMLInputElement).value = this.start.seed;
-    control("editor-seed", HTMLInputElement).placeholder = "as in the file";
-    control("editor-text", HTMLTextAreaElement).setSelectionRange(0, 0);
-    control("editor-kind", HTMLSelectElement).value = isScript(this.start.origin) ? "script" : "scenario";
-    this.describeEditor();
-    control("editor", HTMLDialogElement).showModal();
-    byId("editor-text").scrollTop = 0;
+    this.editor.toggle(true);
   }
 
-  describeEditor() {
-    const isOfScript = control("editor-kind", HTMLSelectElement).value === "script";
-    const [href, textContent] =
-      isOfScript ? ["scripts", "How to write a script"] : ["scenarios", "The keys of a scenario"];
-    Object.assign(byId("editor-help"), { href: `manual/${href}.html`, textContent });
-    const isFixed = Boolean(this.course?.asksForRepair);
-    for (const id of ["editor-kind", "editor-seed"]) byId(id).toggleAttribute("disabled", isFixed);
+  /** Runs the scenario in the editor, or checks its script. */
+  async submit() {
+    const { editor } = this;
+    const { written } = editor;
+    window.app.player.pause();
+    editor.report("");
+    if (this.course?.asksForRepair) return this.course.tryRepair(written.text);
+    if (isScript(written.origin)) return this.check(written);
+
+    const seed = control("editor-seed", HTMLInputElement).value.trim();
+    await this.explore({ ...written, seed, interventions: "[]" });
+    if (editor.coversRun) editor.toggle(false);
   }
 
   /**
-   * @param {string} text
-   * @param {string} seed
-   * @param {string} kind
+   * Searches for a failure of a script, and shows its shrunk steps. Without one, it shows an ordinary run.
+   * @param {Written} script
    */
-  async runEdited(text, seed, kind) {
-    if (this.course?.asksForRepair) return this.course.tryRepair(text);
+  async check({ text, origin }) {
+    const { editor, helper } = this;
+    let doing = "";
+    helper.onStatus = (status) => editor.report(`${(doing = status)}…`);
+    helper.onProgress = (done, all) => {
+      byId("editor-result").textContent = `${doing}: ${done} of ${all} seeds…`;
+      setAll(byId("editor-progress"), { value: done, max: all });
+    };
+    const former = origin === editor.shown.origin ? this.failures : "[]";
+    /** @type {Checked} */
+    const { verdict, report, scenario, failures } = JSON.parse(await helper.call("check", text, origin, former));
 
-    const ofScript = isScript(this.start.origin) ? this.start.origin : "script.js";
-    await this.explore({ text, seed, origin: kind === "script" ? ofScript : "scenario", interventions: "[]" });
-    control("editor", HTMLDialogElement).close();
+    // The user may have typed on meanwhile.
+    const draft = editor.field.text;
+    const start = scenario ? { text: scenario, origin: origin.slice(0, -".js".length) } : { text, origin };
+    await this.explore({ ...start, seed: "", interventions: "[]" });
+    window.app.player.pause();
+    editor.field.text = draft;
+    editor.report(report, verdict);
+    this.failures = failures ?? "[]";
   }
 
   /**
@@ -300,9 +323,10 @@ class Site {
    */
   async draw(path, values, metric) {
     const keys = { ...AXES[/** @type {"loss"} */ (path)], values: undefined, x: { path, values }, metric };
-    this.plotter.onProgress = (done, all) => setAll(byId("chart-progress"), { value: done, max: all });
+    this.helper.onProgress = (done, all) => setAll(byId("chart-progress"), { value: done, max: all });
     byId("chart-result").replaceChildren();
-    const answer = await this.plotter.call("chart", this.chartedText(), this.start.origin, JSON.stringify(keys));
+    const { origin } = writtenOf(this.start);
+    const answer = await this.helper.call("chart", this.chartedText(), origin, JSON.stringify(keys));
     const { svg, csv, experiment } = JSON.parse(answer);
 
     // As an image, the picture can run no script.
@@ -315,7 +339,7 @@ class Site {
 
   /** A lesson has no clients, and a chart needs them. */
   chartedText() {
-    if (!this.course?.lesson.scenario) return this.start.text;
+    if (!this.course?.lesson.scenario) return writtenOf(this.start).text;
     return JSON.stringify({ ...JSON.parse(this.start.text), workload: undefined });
   }
 }

@@ -47,7 +47,7 @@ interface Unpacked extends Header {
 type Ask = (request: object) => Promise<Response>;
 interface Outcome { verdict: string; done: number; longest_gap: string; digest: string; violated: string | null }
 interface Branch { id: number; parent: number; words: string[]; outcome: Outcome | null }
-interface Offer { operations: string[]; bugs: { name: string; about: string }[]; has_processes: boolean }
+interface Offer { operations: string[]; bugs: { name: string; about: string }[]; has_processes: boolean; has_leaders: boolean; is_fixed: boolean }
 interface Shown extends Unpacked { branches: Branch[]; offer: Offer; interventions: string }
 interface Grown { branch: number; now: number; same_until: number; left_out: number }
 interface Hunted { next: number; passed: number; undecided: number; found: Grown | null }
@@ -76,6 +76,18 @@ interface Lesson {
 }
 interface Example { name: string; group: string; title: string; text: string }
 interface Catalog { lessons: Lesson[]; scripts: Script[]; examples: Example[] }
+
+/** The result of `crates/web/src/check.rs`. */
+interface Checked { verdict: string; report: string; scenario?: string; failures?: string }
+
+/** The module `site/editor/code.js`. */
+declare namespace Code {
+  class Field {
+    constructor(parent: HTMLElement, handlers: { onChange: () => void; onSubmit: () => void });
+    text: string;
+    mark(problems: { line: number; message: string }[]): void;
+  }
+}
 
 interface Point { x: number; y: number }
 /** A thing in the picture of the cluster that the user has clicked. */

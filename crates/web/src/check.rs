@@ -1,0 +1,82 @@
+//! Checks a script as the command `hunt` does, after it has repeated the last failure.
+
+use crate::{check_size, entries, in_words, on_progress, on_status, read};
+use serde_json::{Value, json};
+use splitbrain_registry::{Entry, find};
+use splitbrain_report::hunt::verdict;
+use splitbrain_report::smallest::{Failing, Shrunk, concise};
+use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_search::hunt::{Candidate, Hunt, Method, candidates, hunt};
+use std::sync::atomic::AtomicBool;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Those of the command.
+const SEEDS: SeedRange = SeedRange { first: 0, last: 999 };
+
+/// Returns JSON with the `verdict` and its `report`. After a failure, it also has a `scenario` with the shrunk steps,
+/// and the `failures` to pass to the next check.
+///
+/// # Errors
+/// If the script is invalid.
+#[wasm_bindgen]
+pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String> {
+    let (entries, scenario) = (entries(), read(text, origin)?);
+    let entry = find(&entries, &scenario).map_err(in_words)?;
+    check_size(&scenario)?;
+    let candidates = entry.swarm(scenario.clone()).and_then(|swarm| candidates(entry, swarm)).map_err(in_words)?;
+
+    let failures: Vec<Value> = serde_json::from_str(failures).unwrap_or_default();
+    on_status("repeating the last failure");
+    if let Some(failing) = failures.iter().find_map(|file| again(entry, &scenario, file.clone())) {
+        let shrunk = failing.shrink(true, &mut |line| on_status(line));
+        return Ok(failure(&scenario, &shrunk, "The last failure is still there."));
+    }
+
+    let gone = if failures.is_empty() { "" } else { "The last failure is gone. " };
+    on_status(&format!("{gone}Searching"));
+    let method = Method { first: true, ..Method::default() };
+    let progress = |hunt: &Hunt| on_progress(hunt.count as f64, SEEDS.count() as f64);
+    let hunt = hunt(&candidates, SEEDS, method, &AtomicBool::new(false), progress);
+    let Some(found) = hunt.found.first() else { return Ok(no_failure(&scenario, &candidates, &hunt, gone)) };
+
+    let shrunk = Shrunk::of_hunt(entry, &candidates, found, &mut |line| on_status(line));
+    let shrunk = shrunk.ok_or_else(|| format!("seed {} failed only once: {}", found.seed, found.evidence))?;
+    Ok(failure(&scenario, &shrunk, &format!("{gone}Run {} fails.", found.after)))
+}
+
+/// Repeats a failure with the present script, if it still fails.
+fn again<'e>(entry: &'e Entry, now: &Scenario, mut file: Value) -> Option<Failing<'e>> {
+    (file["protocol"], file["config"]) = (json!(now.file.protocol), json!(now.file.config));
+    let is_schedule = file.get("schedule").is_some_and(Value::is_array);
+    if is_schedule {
+        file["lenient"] = json!(true);
+    }
+    file["expect"] = json!({ "except": now.file.expect.except });
+
+    let scenario =
+        Scenario::parse(&file.to_string(), &now.id, &[]).ok().filter(|it| it.file.nodes == now.file.nodes)?;
+    let failing = Failing::of(entry, &scenario, scenario.file.seeds_to_run().first)?;
+    // The steps of an excerpt break the assumptions, so even a correct script may fail in them.
+    (!(is_schedule && failing.shrinks_to_excerpt())).then_some(failing)
+}
+
+fn failure(scenario: &Scenario, shrunk: &Shrunk, first_line: &str) -> String {
+    let (mut small, original) = (concise(scenario, shrunk), shrunk.original());
+    // The page and the command should say that it fails, and not that this is expected.
+    small["expect"].as_object_mut().map(|expect| expect.remove("violates"));
+    let verdict = if original.reason.is_stall() { VerdictKind::Stalled } else { VerdictKind::Violated };
+    let report = format!("{first_line}\n{}", shrunk.text());
+    let failures = json!([small, original.file.to_json().unwrap_or_default()]).to_string();
+    json!({ "verdict": verdict, "report": report, "scenario": small.to_string(), "failures": failures }).to_string()
+}
+
+fn no_failure(scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt, first_line: &str) -> String {
+    let verdict = verdict(scenario, hunt);
+    let mut lines = vec![format!("{first_line}No failure in {} seeds.", hunt.count), format!("verdict    {verdict}")];
+    lines.extend(hunt.undecided.iter().map(|undecided| format!("seen       {}", undecided.why)));
+    lines.extend(hunt.missing().iter().map(|reason| format!("missing    {reason}")));
+    lines.extend(hunt.review.doubts.iter().map(|doubt| format!("warning    {doubt}")));
+    lines.extend(hunt.extent(candidates));
+    lines.extend(hunt.review.untested.iter().map(|what| format!("untested   {what}")));
+    json!({ "verdict": verdict, "report": lines.join("\n") }).to_string()
+}
