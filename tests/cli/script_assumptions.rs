@@ -22,7 +22,7 @@ fn searches_crash_as_many_nodes_as_are_allowed_and_no_more() {
              const timers = {{ tick(_, __, cx) {{ cx.broadcast('Ping'); cx.setTimer('tick', 500); }} }};
              const role = {{ start, timers, messages: {{ Ping() {{}} }} }};
              const failed = (disks) => disks.filter((disk) => disk.crashed).length;
-             protocol({{ {all} roles: {{ base: {{ ...role, {base} }}, rest: {{ ...role, nodes: 3 }} }},
+             protocol({{ {all} roles: {{ base: {{ ...role, {base} }}, crew: {{ ...role, nodes: 3 }} }},
                always: {{ few: (_, {{ saved }}) => {holds} }} }});"
         )
     };
@@ -31,7 +31,7 @@ fn searches_crash_as_many_nodes_as_are_allowed_and_no_more() {
         ("one", ["failures: 2,", ""], "failed(saved) <= 1", 1),
         ("any-two", ["failures: 2,", ""], "!(saved.n2?.crashed && saved.n4?.crashed)", 1),
         ("role", ["", "failures: 0"], "failed(saved.base) === 0", 0),
-        ("rest", ["", "failures: 0"], "failed(saved) <= 2", 1),
+        ("crew", ["", "failures: 0"], "failed(saved) <= 2", 1),
         ("both", ["failures: 1,", "failures: 0"], "failed(saved.base) === 0 && failed(saved) <= 1", 0),
     ] {
         let folder = with_script(name, &script(limits, holds));

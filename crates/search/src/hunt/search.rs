@@ -83,7 +83,8 @@ impl Search<'_> {
         if is_whole && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
             let swarms = swarms(self.candidates);
             hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
-            if let Some(plain) = swarms.first().map(|swarm| swarm.plain())
+            // Every run of a script uses its `start`, but the shards of earlier releases do not say so.
+            if let Some(plain) = swarms.first().filter(|_| !hunt.usage.is_empty()).map(|swarm| swarm.plain())
                 && let Some(watcher) = plain.harness().watcher()
             {
                 hunt.review = watcher.review(&hunt.usage, plain.scenario().file.nodes);
