@@ -170,6 +170,8 @@ pub struct AnyOutcome {
     pub replica_sets: Vec<Vec<NodeId>>,
     /// The names in `network.second_connection` that no message has had.
     pub idle_kinds: Vec<String>,
+    /// Those in the `messages` of a fault that no message has had while it lasted.
+    pub idle_kinds_of_faults: Vec<String>,
     /// Empty unless the run has had a walk.
     pub marks: Vec<Mark>,
     /// The first timer that a schedule lets expire before its time, if a node has also read its clock.

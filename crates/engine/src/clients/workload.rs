@@ -74,6 +74,8 @@ pub(crate) struct Clients {
     rotation: Rotation,
     /// The nodes that have not joined the cluster yet.
     unknown_nodes: Vec<NodeId>,
+    /// The nearest nodes of the clients in zones, each with whether it is healthy.
+    homes: SortedMap<NodeId, bool>,
     /// The name and the weight of each operation, in the order of the family's table.
     names: &'static [&'static str],
     weights: Vec<u64>,
@@ -172,6 +174,7 @@ impl Clients {
         Clients {
             rotation: Rotation { count: nodes, only: Vec::new() },
             unknown_nodes: Vec::new(),
+            homes: SortedMap::new(),
             names: family.operations,
             weights,
             fresh_weights,
@@ -246,6 +249,8 @@ impl Clients {
             return ClientAction::Rest;
         }
         client.sequence += 1;
+        self.return_home(id);
+        let client = &mut self.clients[id.index()];
         // After the faults, a client must find a survivor. It asks the nodes in turn, because chance could keep missing
         // one.
         if self.config.roam > Chance::NEVER && !client.bound && self.settled_from.is_none() {

@@ -26,6 +26,8 @@ pub(crate) trait AnyDisk {
     fn records(&self) -> u64;
     /// Returns the number of records and effects that wait for a sync.
     fn waiting(&self) -> usize;
+    /// Returns whether new messages must wait for a sync.
+    fn holds_effects(&self) -> bool;
     /// Returns the last record that the running sync covers, or `None` if no sync is running.
     fn syncing(&self) -> Option<u64>;
 }

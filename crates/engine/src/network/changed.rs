@@ -7,7 +7,7 @@ use crate::network::sides::Sides;
 use crate::network::state::{Network, REMEMBERED};
 use crate::observe::message_names::is_named;
 use crate::observe::trace::kind_of_value;
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::{Chance, Nanos, NodeId};
 
 /// A new change of links. [`Changed`] explains the fields.
 pub(crate) struct LinkEdit {
@@ -118,6 +118,14 @@ impl Network {
         for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
             changed.is_selected = kinds.iter().any(|kind| changed.kinds.iter().any(|name| is_named(kind, name)));
         }
+        for (name, was_sent) in self.named_kinds.iter_mut().filter(|(_, was_sent)| !was_sent) {
+            *was_sent = kinds.iter().any(|kind| is_named(kind, name));
+        }
+    }
+
+    /// Returns the kinds that a change has named, and no message has had.
+    pub fn idle_kinds(&self) -> Vec<String> {
+        self.named_kinds.iter().filter(|(_, was_sent)| !was_sent).map(|(name, _)| name.clone()).collect()
     }
 
     /// Determines the fate of a message on a link whose properties have changed. Marks a change as effective if the
@@ -158,7 +166,20 @@ impl Network {
 
     /// Returns the properties of a link with all its changes, except for those of one occurrence.
     fn changed_link(&self, from: NodeId, to: NodeId, except: Option<usize>) -> LinkModel {
-        let concerning = self.changed.iter().filter(|changed| Some(changed.by) != except && changed.concerns(from, to));
+        self.link_with(from, to, &|changed| Some(changed.by) != except && changed.concerns(from, to))
+    }
+
+    /// Returns whether a link loses every message, of every kind.
+    pub fn loses_all(&self, from: NodeId, to: NodeId) -> bool {
+        let is_dead = |link: &LinkModel| link.loss == Chance::ALWAYS || link.corruption == Chance::ALWAYS;
+        if self.changed.is_empty() {
+            return is_dead(self.model.link(from, to));
+        }
+        is_dead(&self.link_with(from, to, &|changed| changed.kinds.is_empty() && changed.concerns(from, to)))
+    }
+
+    fn link_with(&self, from: NodeId, to: NodeId, applies: &dyn Fn(&Changed) -> bool) -> LinkModel {
+        let concerning = self.changed.iter().filter(|changed| applies(changed));
         let base = self.model.link(from, to);
         let change_of = |changed: &Changed| &self.model.changes[changed.fault];
 
@@ -174,6 +195,11 @@ impl Network {
     pub fn change(&mut self, LinkEdit { by, fault, links, kinds, replaces }: LinkEdit) {
         let sides = links.map(|links| links.iter().map(|(from, to)| Sides::new(from, to)).collect());
         let alone = (self.model.models.len() == 1).then(|| self.model.models[0].with(&self.model.changes[fault]));
+        for kind in &kinds {
+            if self.named_kinds.iter().all(|(known, _)| known != kind) {
+                self.named_kinds.push((kind.clone(), false));
+            }
+        }
         self.changed.push(Changed { by, fault, sides, kinds, replaces, is_selected: true, effective: false, alone });
         self.review_changes();
     }

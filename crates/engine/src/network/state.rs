@@ -65,6 +65,8 @@ pub(crate) struct Network {
     pub(super) changed: Vec<Changed>,
     /// Whether a change concerns only some kinds of messages.
     pub(super) selects_kinds: bool,
+    /// The kinds that changes have named so far, each with whether a message has had it.
+    pub(super) named_kinds: Vec<(String, bool)>,
     pub(super) known_links: KnownLinks,
     /// Whether the fate of a message depends only on its link and its number.
     pub(super) are_messages_alike: bool,
@@ -99,6 +101,7 @@ impl Network {
             known_cuts,
             changed,
             selects_kinds: false,
+            named_kinds: Vec::new(),
             known_links: KnownLinks::default(),
             are_messages_alike: false,
             draws,

@@ -19,6 +19,7 @@ mod limits;
 mod livelock;
 mod phases;
 pub(crate) mod queue;
+mod reachability;
 pub mod schedule;
 pub mod scripted;
 pub mod setup;

@@ -22,7 +22,7 @@ impl World<'_> {
         (self.transport.disturbed, self.lacks_members) = (false, false);
         self.clients.notice_fault();
         self.draw_health();
-        self.review_leader();
+        self.review_reachability();
         if !self.is_held_to_bounds() {
             return;
         }
@@ -64,19 +64,6 @@ impl World<'_> {
             let change = self.ask_oracle(|oracle| oracle.open_change(&works));
             self.transport.liveness.look_at_change(change, self.transport.network.traffic.lost, self.moment());
         }
-    }
-
-    /// Notes whether the cluster has a leader. One that is stopped, or cut off from half of the nodes, leads nobody.
-    fn review_leader(&mut self) {
-        let Some(leader) = self.transport.leader() else { return };
-        let (network, faults) = (&self.transport.network, &self.transport.active_faults);
-
-        let is_stopped = faults.paused(leader).or(faults.no_sync_begins(leader)).is_some();
-        let is_cut = |node: &NodeId| network.would_cut(leader, *node) || network.would_cut(*node, leader);
-        let cut_off = if network.cuts_any() { NodeId::all(self.members).filter(is_cut).count() } else { 0 };
-
-        let leads = !is_stopped && 2 * cut_off < self.members as usize;
-        self.transport.measures.leader(self.cluster.now, leads);
     }
 
     /// Adds the faults of each node to the picture of a recorded run, if they have changed.

@@ -77,6 +77,8 @@ pub(crate) struct TimedTransport {
     pub liveness: LivenessMonitor,
     /// Whether a fault has changed or a node has crashed, so that the stable period must be determined again.
     pub disturbed: bool,
+    /// Whether a fault has stopped a sync in this step.
+    pub has_new_stall: bool,
     /// The time until which faults that have ended still delay something: a late message, a sync that began on a slow
     /// disk, or timers on a clock that was put back.
     pub delays_until: Nanos,
@@ -144,6 +146,7 @@ impl TimedTransport {
                 family.has_leaders,
             ),
             disturbed: true,
+            has_new_stall: false,
             delays_until: Nanos::ZERO,
             doubts: Doubts::default(),
             awaiting_leader: Vec::new(),

@@ -191,7 +191,7 @@ fn clients_of(
     if harness.abilities.tours_kinds {
         clients.plan_tour(!setup.except.iter().any(|check| check == LIVENESS[EVERY_KIND_SERVED].name));
     }
-    clients.start_nearby(&setup.client_zones);
+    clients.start_nearby(&setup.client_zones, setup.delivery.forwards);
     if harness.has_local_clients {
         clients.make_local();
     }

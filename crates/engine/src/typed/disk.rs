@@ -241,6 +241,10 @@ impl<N: Node> AnyDisk for Disk<N> {
         self.persisted.get_or_insert(PersistedLog { records: Vec::new(), durable_len: 0, corrupted: None });
     }
 
+    fn holds_effects(&self) -> bool {
+        self.waits()
+    }
+
     fn corrupt_record(&mut self, record: u64) {
         if let Some(persisted) = &mut self.persisted {
             let place = record as usize - 1;

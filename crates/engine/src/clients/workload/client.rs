@@ -44,6 +44,8 @@ pub(super) struct Client {
     /// The current node in the rotation through all nodes. The client returns to this rotation when the target of a
     /// redirect does not help.
     pub(super) turn: NodeId,
+    /// The nearest node, if that passes requests on. Otherwise the client does better at the leader.
+    pub(super) home: Option<NodeId>,
     pub(super) open: Option<Open>,
     /// The time since which the client has been waiting for an operation to complete, including operations that it gave
     /// up. `None` also while no limit applies to its open operation.
@@ -91,7 +93,7 @@ impl Client {
 
         let (sequence, process, turn) = (0, number, asks);
         let (open, waiting, fresh_done, rests) = (None, None, false, false);
-        Client { operations, waits, sequence, process, asks, turn, open, waiting, fresh_done, bound, rests }
+        Client { operations, waits, sequence, process, asks, turn, home: None, open, waiting, fresh_done, bound, rests }
     }
 
     /// Moves on to the next node in the rotation. Redirects do not change the rotation, so two unresponsive nodes
@@ -126,11 +128,38 @@ impl Client {
 
 impl Clients {
     /// Lets each client in a zone begin with one of its nearest nodes.
-    pub fn start_nearby(&mut self, zones: &[ClientZone]) {
+    pub fn start_nearby(&mut self, zones: &[ClientZone], nodes_forward: bool) {
         for (client, zone) in self.clients.iter_mut().zip(zones.iter().cycle()).filter(|(client, _)| !client.bound) {
             let nearest = zone.nearest[below(client.waits.at(0), zone.nearest.len() as u64) as usize];
             client.turn = self.rotation.turn_of(nearest);
             client.asks = self.rotation.node(client.turn);
+            if nodes_forward {
+                client.home = Some(client.asks);
+                self.homes.insert(client.asks, true);
+            }
+        }
+    }
+
+    /// Returns the nodes to which clients return.
+    pub fn homes(&self) -> Vec<NodeId> {
+        self.homes.keys().copied().collect()
+    }
+
+    /// Notes the result of a health check, which a client library makes apart from its requests.
+    pub fn set_health(&mut self, home: NodeId, is_healthy: bool) {
+        self.homes.insert(home, is_healthy);
+    }
+
+    /// Lets a new operation begin at the client's nearest node, if that is healthy. A refusal or a timeout thus moves
+    /// only one operation, unless a fault is its cause.
+    #[inline]
+    pub(super) fn return_home(&mut self, id: ClientId) {
+        let client = &mut self.clients[id.index()];
+        if let Some(home) = client.home
+            && self.homes.get(&home) == Some(&true)
+            && self.settled_from.is_none()
+        {
+            (client.asks, client.turn) = (home, self.rotation.turn_of(home));
         }
     }
 

@@ -76,11 +76,12 @@ impl Clients {
     pub fn start_open_load(&mut self, mut load: OpenLoad, probing: &[&str]) {
         for first in 0..load.pool.sources {
             let client = &self.clients[first as usize];
-            let (node, bound) = (client.asks, client.bound);
+            let (node, home, bound) = (client.asks, client.home, client.bound);
             let idle: Vec<ClientId> =
                 (first..load.pool.size).step_by(load.pool.sources as usize).rev().map(ClientId::new).collect();
             for id in &idle {
-                self.clients[id.index()].bound = bound;
+                let connection = &mut self.clients[id.index()];
+                (connection.home, connection.bound) = (home, bound);
             }
             load.sources.push(Source { idle, node, answered_at: Nanos::ZERO, silent_at: None, awaited: Vec::new() });
         }

@@ -76,6 +76,8 @@ impl Injector {
         }
         if world.transport.disturbed {
             world.review_stability();
+        } else if world.transport.has_new_stall {
+            world.review_reachability();
         }
     }
 

@@ -144,7 +144,11 @@ pub fn narrate(world: &mut World, planned: usize, action: &Action, nodes: &[Node
         (Action::Degrade(links), Kind::Degrade(degrade)) => {
             let links = links.as_ref().map_or("all links between nodes".to_owned(), named);
             let changes = degrade.network.changes_in_words();
-            chronicle.fault_begins(now, planned, format!("{links} are degraded ({changes})"));
+            let kinds = match degrade.messages.is_empty() {
+                true => String::new(),
+                false => format!(", only for {}", some_of(&degrade.messages)),
+            };
+            chronicle.fault_begins(now, planned, format!("{links} are degraded ({changes}{kinds})"));
         }
         _ => {}
     });

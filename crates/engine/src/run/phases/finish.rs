@@ -54,7 +54,9 @@ impl TimedRun<'_> {
             outcome.history.end_workload(events);
         }
         let marks = world.transport.walk.map(|walk| walk.into_marks()).unwrap_or_default();
-        AnyOutcome { requests, replica_sets, marks, idle_kinds: world.transport.streams.idle_kinds(), ..outcome }
+        let (idle_kinds, idle_kinds_of_faults) =
+            (world.transport.streams.idle_kinds(), world.transport.network.idle_kinds());
+        AnyOutcome { requests, replica_sets, marks, idle_kinds, idle_kinds_of_faults, ..outcome }
     }
 
     /// Summarizes the run up to now.
@@ -178,6 +180,7 @@ impl Cluster {
             requests: Requests::default(),
             replica_sets: Vec::new(),
             idle_kinds: Vec::new(),
+            idle_kinds_of_faults: Vec::new(),
             marks: Vec::new(),
             early_timer: None,
         }
@@ -214,6 +217,7 @@ impl AnyOutcome {
         AnyOutcome {
             replica_sets: Vec::new(),
             idle_kinds: Vec::new(),
+            idle_kinds_of_faults: Vec::new(),
             marks: Vec::new(),
             early_timer: None,
             summary: Summary::of_nothing(ending),

@@ -32,6 +32,7 @@ impl TimedTransport {
         if let Some(by) = self.active_faults.no_sync_begins(node) {
             self.effective.push(by);
             self.blocked[node.index()] = Some(Blocked { upto, boot, takes });
+            self.has_new_stall = true;
             return;
         }
         self.queue.push(now + takes, Event::Synced { node, upto, boot });
@@ -50,6 +51,7 @@ impl TimedTransport {
         };
         self.effective.push(by);
         self.blocked[node.index()] = Some(Blocked { upto, boot, takes: Nanos::ZERO });
+        self.has_new_stall = true;
         false
     }
 
