@@ -332,6 +332,7 @@ macro_rules! released_protocol {
                     keeps_connected_leaders() -> bool;
                     due_bound(delays: &Delays) -> Option<Nanos>;
                     batch() -> u64;
+                    message_kinds() -> Vec<&'static str>;
                 }
             }
         };

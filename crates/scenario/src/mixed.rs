@@ -189,6 +189,10 @@ impl Configured for Mixed {
         self.configs.iter().all(|config| config.keeps_connected_leaders())
     }
 
+    fn message_kinds(&self) -> Vec<&'static str> {
+        self.configs[0].message_kinds()
+    }
+
     fn batch(&self) -> u64 {
         self.configs.iter().map(|config| config.batch()).min().unwrap_or(1)
     }

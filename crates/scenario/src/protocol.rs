@@ -172,6 +172,7 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn deaf_are_harmless(&self) -> bool;
     fn keeps_connected_leaders(&self) -> bool;
     fn batch(&self) -> u64;
+    fn message_kinds(&self) -> Vec<&'static str>;
 }
 
 pub(crate) struct ConfigOf<N: Protocol>(pub N::Config);
@@ -298,6 +299,10 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
 
     fn keeps_connected_leaders(&self) -> bool {
         N::keeps_connected_leaders(&self.0)
+    }
+
+    fn message_kinds(&self) -> Vec<&'static str> {
+        N::message_kinds(&self.0)
     }
 
     fn batch(&self) -> u64 {

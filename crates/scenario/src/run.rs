@@ -154,6 +154,16 @@ impl Prepared {
         play(&self.script(lines, record), blueprint)
     }
 
+    /// Names a kind of message that the scenario relies on in vain. A protocol that lists its kinds has checked those of
+    /// the faults already.
+    fn unsent_kind(&self, of_connection: &[String], of_faults: &[String]) -> Option<String> {
+        if let Some(kind) = of_connection.first() {
+            return Some(format!("no node has sent `{kind}`, which `network.second_connection` names: see `trace`"));
+        }
+        let kind = of_faults.first().filter(|_| self.config.message_kinds().is_empty())?;
+        Some(format!("no node has sent `{kind}` during the fault whose `messages` name it: see `trace`"))
+    }
+
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
         let AnyOutcome {
@@ -162,6 +172,7 @@ impl Prepared {
             requests,
             replica_sets,
             idle_kinds,
+            idle_kinds_of_faults,
             marks,
             recording,
             configs,
@@ -200,9 +211,9 @@ impl Prepared {
         let excused = self.allows_idle_faults().then(|| std::mem::take(&mut summary.faults));
         let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
         summary.faults.extend(excused.into_iter().flatten());
-        if let (Some(kind), VerdictKind::Pass, Ending::Completed) = (idle_kinds.first(), verdict.kind, &summary.ending)
+        if (verdict.kind, &summary.ending) == (VerdictKind::Pass, &Ending::Completed)
+            && let Some(why) = self.unsent_kind(&idle_kinds, &idle_kinds_of_faults)
         {
-            let why = format!("no node has sent `{kind}`, which `network.second_connection` names: see `trace`");
             verdict = Verdict { kind: VerdictKind::Vacuous, reasons: vec![why], unmet: None };
         }
         if let Some(unmet) =

@@ -179,6 +179,7 @@ impl Program {
             .base_timeout(Nanos::from_millis(description.timeout))
             .time_limit(Nanos::from_millis(description.time_limit))
             .aiming_at(facts.clone(), *has_leaders)
+            .handling(description.roles.iter().flat_map(|role| role.messages.keys()).map(|kind| intern(kind)).collect())
             // The exhaustive search has many more states if they include the history.
             .keeping_history(source.word(HISTORY).is_some());
         if self.watched.is_none() {

@@ -69,7 +69,7 @@ impl<A: Actor> Cluster<A> {
     }
 
     pub(crate) fn design(&self) -> Design {
-        let Setup { properties, assumes, shape, facts, watch, .. } = &self.setup;
+        let Setup { properties, assumes, shape, facts, messages, watch, .. } = &self.setup;
         Design {
             properties: properties.clone(),
             assumes: Assumptions { no_crashes: !shape.has_crashes, ..*assumes },
@@ -78,6 +78,7 @@ impl<A: Actor> Cluster<A> {
             // These depend on the number of nodes.
             failure_limits: Vec::new(),
             facts: facts.clone(),
+            messages: messages.clone(),
             watch: watch.clone(),
         }
     }
@@ -94,6 +95,12 @@ impl<A: Actor> Cluster<A> {
     /// Lets searches crash only so many nodes in a run, of all or of those with a role.
     pub fn failures(mut self, role: Option<&'static str>, most: u32) -> Self {
         self.setup.shape.failures.push((role, most));
+        self
+    }
+
+    /// Sets the kinds of messages that faults can name.
+    pub fn handling(mut self, messages: Vec<&'static str>) -> Self {
+        self.setup.messages = messages;
         self
     }
 

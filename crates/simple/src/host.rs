@@ -218,6 +218,10 @@ impl<A: Actor> Protocol for Host<A> {
         config.rules.shape.check_size(nodes).map_err(|why| ("nodes", why))
     }
 
+    fn message_kinds(config: &Config<A>) -> Vec<&'static str> {
+        config.design.iter().flat_map(|design| design.messages.clone()).collect()
+    }
+
     fn survives_crashes(config: &Config<A>) -> bool {
         config.rules.shape.has_crashes
     }

@@ -35,6 +35,7 @@ pub(crate) struct Setup {
     pub assumes: Assumptions,
     /// See the same fields of a design.
     pub facts: Arc<[String]>,
+    pub messages: Vec<&'static str>,
     pub watch: Option<Watch>,
     pub bounds: Bounds,
 }
@@ -66,6 +67,7 @@ impl Setup {
             overrides: Vec::new(),
             assumes: Assumptions::default(),
             facts: ["Changed", "Saved"].map(str::to_owned).into(),
+            messages: Vec::new(),
             watch: None,
             bounds: Bounds {
                 requests: Vec::new(),

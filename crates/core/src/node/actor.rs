@@ -29,6 +29,8 @@ pub struct Design {
     pub failure_limits: Vec<FailureLimit>,
     /// The patterns of the facts at which a search can aim its faults.
     pub facts: Arc<[String]>,
+    /// The kinds of messages that have a handler. Empty if only a run shows them.
+    pub messages: Vec<&'static str>,
     /// `None` if a compiler has checked the names in the code.
     pub watch: Option<Watch>,
 }

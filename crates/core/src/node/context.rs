@@ -71,6 +71,8 @@ pub struct Context<'a, N: Node> {
     pub(super) surroundings: Option<&'a Surroundings>,
     /// The node of the cluster that a part knows as its first one.
     pub(super) first_node: NodeId,
+    /// Whether a released node passes the effects on. Its types lack the later kinds of messages.
+    pub(super) is_released: bool,
 }
 
 impl<'a, N: Node> Context<'a, N> {
@@ -84,7 +86,8 @@ impl<'a, N: Node> Context<'a, N> {
     #[doc(hidden)]
     #[inline(always)]
     pub fn of_revision(revision: Revision, env: StepEnv<'a, N>) -> Self {
-        Context { env, written: 0, sent: false, revision, surroundings: None, first_node: NodeId::new(0) }
+        let first_node = NodeId::new(0);
+        Context { env, written: 0, sent: false, revision, surroundings: None, first_node, is_released: false }
     }
 
     /// Adds what the machine of an external program needs.

@@ -150,6 +150,20 @@ macro_rules! debug_is_inner {
 }
 pub use debug_is_inner;
 
+/// Returns the names of the variants of an enum, and does not compile if the list lacks one. Those after a semicolon
+/// wrap the messages of a part, and are left out.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! kinds_of {
+    ($name:ty: $($kind:ident)+ $(; $($wrapper:ident)+)?) => {{
+        type Kinds = $name;
+        let _ = |message: &Kinds| match message {
+            $(Kinds::$kind { .. })|+ $($(| Kinds::$wrapper { .. })+)? => {}
+        };
+        vec![$(stringify!($kind)),+]
+    }};
+}
+
 /// Implements `Serialize` for a list of types, with the text of `Display`. The crate needs `serde`.
 #[macro_export]
 macro_rules! serialised_as_text {

@@ -389,6 +389,12 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
         1
     }
 
+    /// Returns the kinds of messages as a trace names them, or none if they are not known before a run.
+    #[doc(hidden)]
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     #[deprecated = "use `base_timeout`"]
     #[doc(hidden)]
     fn pace(_: &Self::Config) -> Nanos {

@@ -29,6 +29,13 @@ pub struct Conversions<N: Node, P: Node> {
 }
 
 impl<N: Node> Context<'_, N> {
+    /// Returns whether the kinds of messages that no release has can reach their receiver.
+    #[doc(hidden)]
+    #[inline]
+    pub fn has_later_messages(&self) -> bool {
+        !self.is_released
+    }
+
     /// Runs a handler of the inner node. Its effects become those of this one.
     #[doc(hidden)]
     #[inline]
@@ -54,7 +61,7 @@ impl<N: Node> Context<'_, N> {
             shadow: None,
         };
         let mut cx = Context::of_revision(revision, inner);
-        (cx.surroundings, cx.first_node) = (surroundings, first_node);
+        (cx.surroundings, cx.first_node, cx.is_released) = (surroundings, first_node, true);
 
         let value = step(&mut cx);
         (conversions.close_disk)(env.stable);

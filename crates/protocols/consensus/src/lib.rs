@@ -19,3 +19,6 @@ pub fn entries() -> Vec<Entry> {
         explorable_entry::<raft::Raft>("raft"),
     ]
 }
+
+#[doc(hidden)]
+pub use {multi_paxos::message::message_kinds as kinds_of_multi_paxos, raft::message::message_kinds as kinds_of_raft};

@@ -4,6 +4,7 @@ use crate::parts::participant::Refusal;
 use crate::parts::resource::Work;
 use crate::replicated_commit::via_raft::{Command, Group};
 use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::atomic_commit::{Decision, Site, Step, Txn, Value};
 use splitbrain_families::consensus::Ballot;
@@ -210,4 +211,13 @@ impl std::fmt::Debug for Message {
             SiteInquiry { site, txn }
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    let own = kinds_of! {
+        Message: Prepare Phase2a Phase2b Phase1a Phase1b Preempted Decision Inquire Log AskSite SiteVote
+        SiteDecision SiteInquiry
+    };
+    [own, splitbrain_consensus::kinds_of_raft()].concat()
 }

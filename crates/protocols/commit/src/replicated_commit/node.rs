@@ -379,4 +379,8 @@ impl Protocol for ReplicatedCommit {
     }
 
     splitbrain_core::former_names!(Protocol);
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

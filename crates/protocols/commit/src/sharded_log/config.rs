@@ -268,4 +268,8 @@ impl Protocol for ShardedLog {
             Via::MultiPaxos => MultiPaxos::batch(&config.multi_paxos),
         }
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

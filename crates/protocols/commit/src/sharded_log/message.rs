@@ -6,6 +6,7 @@ use super::{Config, Edit};
 use crate::families::sharded_store::{Assignment, Group, GroupCommand, Shard, ShardFact};
 use splitbrain_consensus::v1::multi_paxos::MultiPaxos;
 use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{NodeId, RequestId, debug_is_inner};
 use splitbrain_families::atomic_commit::{self, Decision, Op, Reply, Step, Value};
 use std::fmt;
@@ -131,4 +132,13 @@ impl<'c> Output<'c> {
     pub fn tell(&mut self, group: Group, command: Command) {
         self.commands.push(In(group, command));
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    let proposed = kinds_of! {
+        Command: Edit Configure Install Installed Collect Execute Prepare Vote Finish Finished Restore
+    };
+    let direct = kinds_of!(Direct: Query Configurations Result);
+    [proposed, direct, splitbrain_consensus::kinds_of_raft(), splitbrain_consensus::kinds_of_multi_paxos()].concat()
 }

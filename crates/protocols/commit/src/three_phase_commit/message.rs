@@ -1,6 +1,7 @@
 //! The messages of three-phase commit, and the states of a site.
 
 use crate::parts::participant::Vote;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::atomic_commit::{Decision, Site, Step, Txn};
 
@@ -91,4 +92,11 @@ pub enum State {
     Committable,
     /// The site has committed.
     Committed,
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of! {
+        Message: Prepare Vote PreCommit Ack Decision Done Nominate StateRequest StateReport Inquire Recovered
+    }
 }

@@ -293,4 +293,8 @@ impl Protocol for ThreePhaseCommit {
     }
 
     splitbrain_core::former_names!(Protocol);
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

@@ -1,6 +1,7 @@
 //! The messages of two-phase commit.
 
 use crate::parts::participant::Vote;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::atomic_commit::{Decision, Site, Step, Txn};
 
@@ -46,4 +47,9 @@ pub enum Message {
         /// The transaction.
         txn: Txn,
     },
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Prepare Vote Decision Ack Inquire)
 }

@@ -104,6 +104,10 @@ impl Protocol for TwoPhaseCommit {
     }
 
     splitbrain_core::former_names!(Protocol);
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }
 
 /// Each request arrives again after a restart, while its client still thinks. Swaps and transfers can fail the

@@ -1,6 +1,7 @@
 //! The messages: P1a, P1b, P2a and P2b of PMMC, and messages for preemption, catching up and reads.
 
 use crate::multi_paxos::Snapshot;
+use splitbrain_core::kinds_of;
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 
 /// The messages between nodes.
@@ -74,4 +75,11 @@ pub enum Message {
         /// The round of the `Confirm`.
         round: u64,
     },
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub fn message_kinds() -> Vec<&'static str> {
+    kinds_of! {
+        Message: Prepare Promise Accept Accepted Preempted CatchUp Decision Snapshot Confirm Confirmed
+    }
 }

@@ -60,7 +60,7 @@ mod election;
 mod features;
 mod hosted;
 mod learning;
-mod message;
+pub(crate) mod message;
 mod mistakes;
 mod node;
 mod protocol;

@@ -134,4 +134,8 @@ impl Protocol for MultiPaxos {
     fn batch(config: &Config) -> u64 {
         u64::from(config.batch.min(config.window().unwrap_or(u32::MAX)))
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

@@ -1,5 +1,6 @@
 //! The messages 1a, 1b, 2a and 2b of the paper, rejections, and messages between learners.
 
+use splitbrain_core::kinds_of;
 use splitbrain_families::consensus::{Ballot, Decree, Value, Vote};
 
 /// The messages between nodes. Each concerns one decree, except `CatchUp` and `Toss`.
@@ -63,4 +64,9 @@ pub enum Message {
     },
     /// Only with `leader_by_first_head`: all earlier nodes have tossed tails.
     Toss,
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Prepare Promise Accept Accepted Nack Decided CatchUp Toss)
 }

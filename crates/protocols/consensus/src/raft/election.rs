@@ -156,6 +156,9 @@ impl Raft {
 
         // The heartbeats end the other candidacies, and prevent new ones.
         self.send_heartbeats(cx);
+        if Self::has_bare_heartbeats(cx) {
+            self.replicate_to_all(cx);
+        }
     }
 
     /// "If one server's current term is smaller than the other's, then it updates its current term to the larger value.

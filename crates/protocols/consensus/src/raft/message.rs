@@ -1,5 +1,6 @@
 //! The messages of figure 2 and of the thesis.
 
+use splitbrain_core::kinds_of;
 use splitbrain_families::replicated_log::{Entry, Index, Term};
 use splitbrain_parts::snapshot::Snapshot;
 use std::sync::Arc;
@@ -95,8 +96,7 @@ pub enum Message {
         /// The term of that entry.
         last_term: Term,
     },
-    /// Leader to all voters: a numbered heartbeat that confirms the leadership for reads (thesis, 6.4). With
-    /// pipelining, each heartbeat repeats the last one.
+    /// Leader to all voters: a numbered heartbeat that confirms the leadership for reads (thesis, 6.4).
     Confirm {
         /// The leader's term.
         term: Term,
@@ -109,6 +109,22 @@ pub enum Message {
         term: Term,
         /// The number of the round, or 0 if it belongs to an earlier term.
         round: u64,
+    },
+    /// Leader to all voters: with pipelining, a heartbeat that a transport can keep apart from the entries.
+    Heartbeat {
+        /// The leader's term.
+        term: Term,
+        /// The leader's commit index.
+        commit_index: Index,
+        /// The term of that entry.
+        commit_term: Term,
+    },
+    /// Follower to leader: the answer to `Heartbeat`.
+    HeartbeatResponse {
+        /// The follower's term.
+        term: Term,
+        /// Whether the follower lacks a committed entry.
+        lags: bool,
     },
 }
 
@@ -127,7 +143,17 @@ impl Message {
             | Message::TimeoutNow { term }
             | Message::RequestVoteNow { term, .. }
             | Message::Confirm { term, .. }
-            | Message::Confirmed { term, .. } => *term,
+            | Message::Confirmed { term, .. }
+            | Message::Heartbeat { term, .. }
+            | Message::HeartbeatResponse { term, .. } => *term,
         }
+    }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub fn message_kinds() -> Vec<&'static str> {
+    kinds_of! {
+        Message: RequestVote Vote AppendEntries AppendResponse Conflict InstallSnapshot PreVote PreVoteResponse
+        TimeoutNow RequestVoteNow Confirm Confirmed Heartbeat HeartbeatResponse
     }
 }

@@ -98,6 +98,10 @@ impl Node for Raft {
             Message::TimeoutNow { term } => self.on_timeout_now(term, cx),
             Message::Confirm { term, round } => self.on_confirm(from, term, round, cx),
             Message::Confirmed { term, round } => self.on_confirmed(from, term, round, cx),
+            Message::Heartbeat { term, commit_index, commit_term } => {
+                self.on_heartbeat(from, term, LogPosition { term: commit_term, index: commit_index }, cx);
+            }
+            Message::HeartbeatResponse { term, lags } => self.on_heartbeat_response(from, term, lags, cx),
         }
     }
 
@@ -214,15 +218,17 @@ impl Node for Raft {
             Message::AppendResponse { success: true, index, .. } if disk.last_index() < *index => {
                 Err("the entries that it acknowledges are not on its disk")
             }
-            Message::AppendResponse { .. } | Message::Conflict { .. } | Message::Confirmed { .. } => {
-                Ok(Requires::Nothing)
-            }
+            Message::AppendResponse { .. }
+            | Message::Conflict { .. }
+            | Message::Confirmed { .. }
+            | Message::HeartbeatResponse { .. } => Ok(Requires::Nothing),
             Message::InstallSnapshot { snapshot, .. } if disk.snapshot_index() < snapshot.index => {
                 Err("the snapshot is not on its disk")
             }
             Message::AppendEntries { term, .. }
             | Message::InstallSnapshot { term, .. }
             | Message::TimeoutNow { term }
+            | Message::Heartbeat { term, .. }
             | Message::Confirm { term, .. } => Ok(Requires::FactOfSender(LogFact::Elected { term: *term })),
         }
     }

@@ -152,4 +152,8 @@ impl Protocol for Raft {
     fn batch(config: &Config) -> u64 {
         u64::from(config.batch)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

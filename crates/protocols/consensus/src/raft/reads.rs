@@ -57,8 +57,8 @@ impl Raft {
         self.end_round_if_confirmed(cx);
     }
 
-    /// Repeats the last round as a heartbeat of its own, which a transport can keep apart from the entries.
-    pub(super) fn send_bare_heartbeats(&mut self, cx: &mut Context<Self>) {
+    /// Repeats the last round in place of `Heartbeat`, which the released messages lack.
+    pub(super) fn repeat_last_round(&mut self, cx: &mut Context<Self>) {
         let Role::Leader { extras, .. } = &self.role else { return };
         self.send_to_voters(Message::Confirm { term: cx.stable().term, round: extras.readings.round() }, cx);
     }

@@ -1,7 +1,7 @@
 //! Log replication (section 5.3).
 
 use crate::raft::disk::LogPosition;
-use crate::raft::{Change, Message, Progress, Raft, Role, Timer};
+use crate::raft::{Change, Message, Progress, Raft, Role};
 use splitbrain_core::marks::{formerly, planted};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
@@ -43,27 +43,6 @@ impl Raft {
         }
     }
 
-    /// "Leaders send periodic heartbeats (AppendEntries RPCs that carry no log entries) to all followers in order to
-    /// maintain their authority." (5.2) Here a heartbeat also carries the entries from `nextIndex` on, which repeats
-    /// lost messages. With pipelining, `nextIndex` is past them, so the follower reports the gap first.
-    pub(super) fn send_heartbeats(&mut self, cx: &mut Context<Self>) {
-        // Messages that are still unanswered may be lost, and must not hold their follower back for ever.
-        if let Role::Leader { progress, .. } = &mut self.role {
-            progress.iter_mut().for_each(|follower| follower.inflight = 0);
-        }
-        self.age_catch_up_round(cx);
-        self.replicate_to_all(cx);
-
-        // A follower must hear from its leader even if its pipeline is stuck.
-        if Self::pipelines(cx) {
-            self.send_bare_heartbeats(cx);
-        }
-
-        // The messages that confirm the leadership for reads may be lost too.
-        self.repeat_round(cx);
-        cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
-    }
-
     /// Sends every follower the entries that it lacks, up to the limit of `max_inflight`.
     pub(super) fn replicate_to_all(&mut self, cx: &mut Context<Self>) {
         for peer in cx.peers() {
@@ -73,7 +52,7 @@ impl Raft {
 
     /// "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex"
     /// (figure 2, rules for leaders).
-    fn replicate(&mut self, peer: NodeId, cx: &mut Context<Self>) {
+    pub(super) fn replicate(&mut self, peer: NodeId, cx: &mut Context<Self>) {
         let end = self.last_index_for(peer, cx);
 
         // The latest commit may have removed the follower, or the leader itself.
@@ -118,7 +97,7 @@ impl Raft {
         if is_learner { self.commit_index } else { cx.stable().last_index() }
     }
 
-    fn pipelines(cx: &Context<Self>) -> bool {
+    pub(super) fn pipelines(cx: &Context<Self>) -> bool {
         let pipelines = cx.config().max_inflight.is_some_and(|max_inflight| max_inflight > 1);
         formerly!(cx, Revision::Fifth => let pipelines = false);
         pipelines

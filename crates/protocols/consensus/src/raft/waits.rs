@@ -61,7 +61,9 @@ impl Message {
             | Message::TimeoutNow { .. }
             | Message::RequestVoteNow { .. }
             | Message::Confirm { .. }
-            | Message::Confirmed { .. } => None,
+            | Message::Confirmed { .. }
+            | Message::Heartbeat { .. }
+            | Message::HeartbeatResponse { .. } => None,
         }
     }
 }

@@ -42,6 +42,12 @@ pub(super) fn message_in_words(message: &Message) -> String {
         Message::TimeoutNow { term } => format!("asks its successor to take over from term {}", term.0),
         Message::Confirm { term, round } => format!("asks whether it still leads term {} (round {round})", term.0),
         Message::Confirmed { term, round } => format!("answers round {round} in term {}", term.0),
+        Message::Heartbeat { term, commit_index, .. } => {
+            format!("leads term {}, and sends a heartbeat; its commit index is {}", term.0, commit_index.0)
+        }
+        Message::HeartbeatResponse { term, lags } => {
+            format!("answers a heartbeat in term {}{}", term.0, if *lags { ", and lacks entries" } else { "" })
+        }
     }
 }
 

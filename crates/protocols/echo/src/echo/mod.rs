@@ -20,6 +20,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::compact::Lookup;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Delays, Fact, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug, Protocol,
     Record, RequestId, Requires, SortedMap, Stable, StateConstraint, schema_of,
@@ -282,4 +283,13 @@ impl Protocol for Echo {
     }
 
     splitbrain_core::former_names!(Protocol);
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        message_kinds()
+    }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Say Heard)
 }

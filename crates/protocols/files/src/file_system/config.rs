@@ -240,4 +240,8 @@ impl Protocol for FileSystem {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         limits::average(config, delays)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

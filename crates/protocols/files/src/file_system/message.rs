@@ -3,6 +3,7 @@
 use super::metadata::{Command, Metadata};
 use crate::families::chunked_files::{Block, Chunk, Op, Path, Reply};
 use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, debug_is_inner};
 use std::sync::Arc;
 
@@ -127,3 +128,13 @@ pub enum Message {
 }
 
 debug_is_inner!(Message: Log, Master, Server, Client);
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    let to_master = kinds_of!(ToMaster: Request Locate Heartbeat VersionSet Released Checkpoint);
+    let to_server = kinds_of! {
+        ToServer: SetVersion Lease Revoke CloneTo Clone Delete Push Mutate Apply Applied Read
+    };
+    let to_client = kinds_of!(ToClient: Result Location Pushed Mutated Failed);
+    [to_master, to_server, to_client, splitbrain_consensus::kinds_of_raft()].concat()
+}

@@ -25,7 +25,7 @@ mod config;
 pub(crate) mod limits;
 mod locations;
 mod master;
-mod message;
+pub(crate) mod message;
 mod metadata;
 mod node;
 mod primary;

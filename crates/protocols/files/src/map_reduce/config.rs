@@ -211,4 +211,8 @@ impl Protocol for MapReduce {
     fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
         Some(limits::client(config, nodes, delays) + delays.retry_max * 2)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

@@ -3,6 +3,7 @@
 use super::programs::Pair;
 use crate::families::batch_jobs::{Program, Task};
 use crate::file_system::FileSystem;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{Node, NodeId, debug_is_inner};
 use std::fmt;
 use std::sync::Arc;
@@ -76,4 +77,11 @@ impl<T: fmt::Debug> fmt::Debug for OfFiles<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "fs:{:?}", self.0)
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    let to_master = kinds_of!(ToMaster: Heartbeat Ended);
+    let to_worker = kinds_of!(ToWorker: Assign Cancel Sources Fetch Fetched);
+    [to_master, to_worker, vec!["fs"], crate::file_system::message::message_kinds()].concat()
 }

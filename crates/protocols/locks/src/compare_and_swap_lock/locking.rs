@@ -277,4 +277,8 @@ impl Locking for CompareAndSwap {
     fn acquires_within(config: &Config, delays: &Delays) -> Nanos {
         config.retry.max + (delays.message_max * 5 + delays.sync_max * 4) * 2
     }
+
+    fn message_kinds() -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

@@ -2,6 +2,7 @@
 
 use crate::families::mutual_exclusion::{Lock, Owner};
 use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_core::kinds_of;
 use std::fmt;
 
 /// A change of a register, which succeeds only if nobody else has changed it.
@@ -58,4 +59,9 @@ impl fmt::Debug for Message {
             }
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    [kinds_of!(Message: Read Swap Register; Log), splitbrain_consensus::kinds_of_raft()].concat()
 }

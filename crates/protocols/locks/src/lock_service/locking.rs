@@ -335,4 +335,8 @@ impl Locking for Sessions {
     fn acquires_within(_: &Config, delays: &Delays) -> Nanos {
         (delays.message_max * 5 + delays.sync_max * 4) * 5
     }
+
+    fn message_kinds() -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

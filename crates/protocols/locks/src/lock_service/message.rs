@@ -2,6 +2,7 @@
 
 use crate::families::mutual_exclusion::{Lock, Owner, Session};
 use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_core::kinds_of;
 use std::fmt;
 
 /// A command in the log.
@@ -135,4 +136,11 @@ impl fmt::Debug for Message {
             Message::Deleted { owner } => write!(f, "Deleted {{ owner: {owner} }}"),
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    let own = kinds_of!(Message: KeepAlive Alive Expired Created List Nodes Exists Gone Deleted; Log Ask);
+    let asked = kinds_of!(Command: Open Expire Create Delete Free);
+    [own, asked, splitbrain_consensus::kinds_of_raft()].concat()
 }

@@ -306,6 +306,10 @@ impl Locking for Redis {
     fn acquires_within(config: &Config, delays: &Delays) -> Nanos {
         config.retry.max + delays.message_max * 2 + delays.sync_max * 2
     }
+
+    fn message_kinds() -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }
 
 impl KeyServer for Redis {

@@ -2,6 +2,7 @@
 
 use crate::families::mutual_exclusion::{Fence, Lock, Owner};
 use crate::parts::critical_section::Key;
+use splitbrain_core::kinds_of;
 
 /// A command, or an answer to one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -79,4 +80,9 @@ pub enum Message {
         /// The client that wants to release its lock.
         owner: Owner,
     },
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Set SetReply Extend ExtendReply Delete Copy Get GetReply DeleteAny)
 }

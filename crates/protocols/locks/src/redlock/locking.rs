@@ -290,6 +290,10 @@ impl Locking for Majority {
     fn acquires_within(config: &Config, delays: &Delays) -> Nanos {
         (config.retry.max + delays.message_max * 4 + delays.sync_max * 4) * 2
     }
+
+    fn message_kinds() -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }
 
 impl KeyServer for Majority {

@@ -1,6 +1,7 @@
 //! The messages between clients and Redis servers.
 
 use crate::families::mutual_exclusion::{Fence, Lock, Owner};
+use splitbrain_core::kinds_of;
 
 /// A command, or an answer to one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -42,4 +43,9 @@ pub enum Message {
         /// The client.
         owner: Owner,
     },
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Set SetReply Delete Raise Raised)
 }

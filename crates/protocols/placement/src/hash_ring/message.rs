@@ -1,6 +1,7 @@
 //! The two messages of gossip.
 
 use crate::families::placement::View;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{NodeId, SortedMap};
 
 /// A heartbeat. Heartbeats of one node are ordered and only grow.
@@ -38,4 +39,9 @@ impl Message {
             Message::Push { view, beats } | Message::Pull { view, beats } => (view, beats),
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Push Pull)
 }

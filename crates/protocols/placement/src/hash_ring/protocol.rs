@@ -134,6 +134,10 @@ impl Protocol for HashRing {
     }
 
     splitbrain_core::former_names!(Protocol);
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }
 
 impl Config {

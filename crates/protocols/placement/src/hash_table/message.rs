@@ -4,6 +4,7 @@
 use crate::families::replicated_store::{Partition, RingVersion};
 use crate::hash_table::RingView;
 use crate::parts::register::Register;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::store::{Element, Key};
 use std::sync::Arc;
@@ -116,4 +117,11 @@ pub enum Message {
         /// The keys whose copy the sender wants to receive.
         wants: Vec<Key>,
     },
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of! {
+        Message: Gossip Behind Ring Read ReadReply Write Written Repair Pull Transfer Complete Digest Sync
+    }
 }

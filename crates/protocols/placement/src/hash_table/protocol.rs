@@ -126,4 +126,8 @@ impl Protocol for HashTable {
     }
 
     splitbrain_core::former_names!(Protocol);
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

@@ -206,6 +206,10 @@ impl Protocol for LoadBalancer {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         limits::average(config, delays)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::node::message_kinds()
+    }
 }
 
 fn optional_percent<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<u32>, D::Error> {

@@ -4,6 +4,7 @@ use super::Config;
 use super::backend::Backend;
 use super::balancer::Balancer;
 use crate::families::load_balancing::{BalancerFact, LoadBalancing, Op};
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId};
 use splitbrain_parts::status::Status;
 
@@ -124,4 +125,9 @@ impl Node for LoadBalancer {
     fn configuration(config: &Config) -> Option<serde_json::Value> {
         serde_json::to_value(config).ok()
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Request Response Rejected Probe Alive Idle)
 }

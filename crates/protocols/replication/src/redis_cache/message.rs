@@ -2,6 +2,7 @@
 
 use crate::families::asynchronous_replication::{Epoch, Position, ReplicationId, Write};
 use crate::redis_cache::{Configuration, Data};
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::store::{Element, Key, Op, Reply};
 use std::sync::Arc;
@@ -181,4 +182,12 @@ pub enum Message {
     },
     /// Sentinel to master: `FAILOVER TO`. The master promotes this successor as soon as it has all writes.
     HandOver(Configuration),
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of! {
+        Message: Psync Continue Copy Stream Ack Ping Pong IsDown Down RequestVote Vote Promote Known FindMaster
+        Lookup Found Missed Fill Invalidate Invalidated Load Loaded Store Stored Outdated HandOver
+    }
 }

@@ -304,4 +304,8 @@ impl Protocol for RedisCache {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         Some(config.average_bound(delays))
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }

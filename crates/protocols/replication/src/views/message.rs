@@ -2,6 +2,7 @@
 
 use crate::views::View;
 use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::replicated_log::{Entry, Index, Term};
 use splitbrain_families::store::Op;
@@ -150,4 +151,12 @@ impl fmt::Debug for Message {
             Message::Transfer { view, snapshot } => write!(f, "Transfer {{ view: {view}, snapshot: {snapshot} }}"),
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    let own = kinds_of! {
+        Message: Ping NewView Propose Request Follow Agreement Append Appended Transfer Confirm Confirmed; Log
+    };
+    [own, splitbrain_consensus::kinds_of_raft()].concat()
 }

@@ -292,6 +292,10 @@ impl<L: Layout> Protocol for ViewNode<L> {
     fn batch(config: &L::Config) -> u64 {
         u64::from(L::shared(config).batch)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::message::message_kinds()
+    }
 }
 
 impl Shared {

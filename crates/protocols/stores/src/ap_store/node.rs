@@ -8,6 +8,7 @@ use crate::families::shared_objects::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Delays, Feature, FinalReads, Nanos, Node, NodeId, NotDurable, Outcome, PlantedBug,
     Protocol, RequestId, Requires, SortedMap, Stable, StateConstraint, schema_of,
@@ -292,4 +293,13 @@ impl Protocol for ApStore {
     fn average_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         limits::average_bound(delays.round_trip(), delays.round_trip(), delays)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        message_kinds()
+    }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: State Gossip)
 }

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_consensus::v1::raft::{self, Change, Disk, Raft, Reads, Timer};
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Deadline, Delays, Feature, Harness, Hosts, Leaders, Nanos, Need, Node, NodeId, NotDurable,
     Outcome, PlantedBug, Protocol, RequestId, Requires, StateConstraint, schema_of,
@@ -364,4 +365,13 @@ impl Protocol for CpStore {
     fn batch(config: &Config) -> u64 {
         Raft::batch(&config.raft)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        message_kinds()
+    }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    [kinds_of!(Message: Forward Result; Raft), splitbrain_consensus::kinds_of_raft()].concat()
 }

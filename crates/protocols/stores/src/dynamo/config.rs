@@ -253,4 +253,8 @@ impl Protocol for Dynamo {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         limits::average(config, delays)
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        super::state::message_kinds()
+    }
 }

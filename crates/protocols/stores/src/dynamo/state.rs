@@ -5,6 +5,7 @@ use super::membership::Epoch;
 use super::paxos::{Acceptor, Ballot, Proposal, Transaction};
 use crate::families::versioned_store::Version;
 use crate::parts::dotted::Dotted;
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet, Stable};
 use splitbrain_families::store::Key;
 use splitbrain_parts::gossip::Rounds;
@@ -182,5 +183,13 @@ impl Dynamo {
     /// Returns the first nodes of a key's preference list.
     pub(super) fn preferred(&self, key: Key, count: u32) -> Vec<NodeId> {
         self.ring.preference_list(key.0.into(), count)
+    }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of! {
+        Message: Get Copy Put Stored Repair Handoff HandedOff Hashes Leaves Prepare Promise Propose Accepted
+        Rejected InEpoch Announce Ranges Taken Done
     }
 }

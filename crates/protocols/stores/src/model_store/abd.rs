@@ -6,6 +6,7 @@
 
 use super::{Bug, Config};
 use crate::families::shared_objects::{ObjectFact, SharedObjects};
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{Context, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, Stable};
 use splitbrain_families::store::sessions::{Op, Reply};
 use splitbrain_families::store::{Element, Key};
@@ -197,4 +198,9 @@ impl Node for Abd {
         let is_early = matches!(*message, Message::Updated(_, key, tagged) if disk.get(key) < tagged);
         if is_early { Err("the value is not on its disk") } else { Ok(Requires::Nothing) }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Query Current Update Updated)
 }

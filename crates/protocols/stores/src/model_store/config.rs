@@ -382,6 +382,11 @@ impl Protocol for ModelStore {
     fn batch(config: &Config) -> u64 {
         if config.has_log() { CpStore::batch(&config.log) } else { 1 }
     }
+
+    fn message_kinds(config: &Config) -> Vec<&'static str> {
+        let of_stores = [CpStore::message_kinds(&config.log), ApStore::message_kinds(&config.eventual)].concat();
+        [super::abd::message_kinds(), super::lazy::message_kinds(), of_stores].concat()
+    }
 }
 
 /// Each node has a client that reads and writes all the time, so that somebody sees every short inconsistency.

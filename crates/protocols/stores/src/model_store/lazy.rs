@@ -6,6 +6,7 @@
 
 use super::{Bug, Config, Guarantee, Model};
 use crate::families::shared_objects::{ObjectFact, SharedObjects};
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{
     Context, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, SortedSet, Stable,
 };
@@ -274,4 +275,9 @@ impl Node for Lazy {
             Message::Writes(_) | Message::Gossip(_) => Ok(Requires::Nothing),
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(Message: Writes Gossip)
 }

@@ -127,7 +127,7 @@ convert_enum!(Message = inner::Message {
     RequestVoteNow { term, last_index, last_term },
     Confirm { term, round },
     Confirmed { term, round },
-});
+} later { Inner::Heartbeat { .. }, Inner::HeartbeatResponse { .. } });
 
 impl Message {
     /// Returns the entries of an `AppendEntries`, and an empty slice for all other messages.

@@ -251,4 +251,10 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     fn tell(to: NodeId, message: Self::Message, cx: Cx<'_, '_, Self>) {
         cx.send(to, Message::Lock(message));
     }
+
+    /// Returns the kinds of messages as a trace names them, or none if they are not known before a run.
+    #[doc(hidden)]
+    fn message_kinds() -> Vec<&'static str> {
+        Vec::new()
+    }
 }

@@ -232,6 +232,11 @@ impl<L: Locking> Protocol for LockUser<L> {
     fn average_bound(config: &L::Config, _: u32, delays: &Delays) -> Option<Nanos> {
         Some(round::<L>(config, delays))
     }
+
+    fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
+        let own = L::message_kinds();
+        if own.is_empty() { own } else { [own, super::resource::message_kinds()].concat() }
+    }
 }
 
 /// Returns the time in which every client gets one turn at the same lock, with two more turns as a margin.

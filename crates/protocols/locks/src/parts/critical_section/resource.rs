@@ -3,6 +3,7 @@
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::parts::critical_section::locking::{Cx, Locking, ResourceBug};
 use crate::parts::critical_section::{Change, LockUser, Message};
+use splitbrain_core::kinds_of;
 use splitbrain_core::node::{NodeId, NotDurable, RequestId, SortedMap, Stable};
 use splitbrain_parts::session::{Sessions, Standing};
 
@@ -218,4 +219,9 @@ impl<L: Locking> LockUser<L> {
             None => true,
         }
     }
+}
+
+/// Returns the kinds of messages as a trace names them.
+pub(crate) fn message_kinds() -> Vec<&'static str> {
+    kinds_of!(ResourceMessage: Enter Counter Write Written Rejected Outdated)
 }
