@@ -2,7 +2,7 @@
         uses: actions/cache/restore@v5
         with:
           path: %FOLDERS%
-          key: %NAME%-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: %NAME%-
+          key: %NAME%/${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: %NAME%/
       - name: Prefer the files of the repository, such as accepted failures
         run: git checkout -- .

@@ -3,4 +3,4 @@
         uses: actions/cache/save@v5
         with:
           path: %FOLDERS%
-          key: %NAME%-${{ github.run_id }}-${{ github.run_attempt }}
+          key: %NAME%/${{ github.run_id }}-${{ github.run_attempt }}

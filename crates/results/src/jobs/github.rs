@@ -5,7 +5,7 @@ use super::{Job, ShardCommand};
 use crate::shell::{program_name, quoted};
 use splitbrain_core::node::Nanos;
 use splitbrain_scenario::SeedRange;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 /// The maximum number of jobs in a matrix.
 const MATRIX_MAX: u32 = 256;
@@ -135,6 +135,11 @@ fn plain_folder(option: &str, path: &Path) -> Result<String, String> {
     let folder = Path::new(".").join(path.strip_prefix(".").unwrap_or(path)).display().to_string();
     if folder.contains(['*', '?', '[', '\\']) || folder.contains(char::is_control) {
         return Err(format!("{option}: GitHub would read `{folder}` as a pattern: choose a simpler name"));
+    }
+    if path.components().any(|part| part == Component::ParentDir) {
+        return Err(format!(
+            "{option}: found `{folder}`, expected a folder without `..`, which GitHub's actions refuse"
+        ));
     }
     Ok(folder)
 }
