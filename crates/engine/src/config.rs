@@ -215,7 +215,7 @@ pub struct WorkloadConfig {
     /// The pause after a refusal.
     pub backoff: Span,
     /// The time after which a client gives up on an operation. The operation is refused if every attempt was refused.
-    /// Otherwise its outcome is unknown.
+    /// Otherwise its outcome is unknown. Default: 5s for clients that wait, and 1s for the requests of an open load.
     pub deadline: Nanos,
     /// The pause between two operations of a client.
     pub think: Span,

@@ -136,6 +136,9 @@ impl<'r> Experiment<'r> {
         let xs = axis("x", &strict.file.x).map_err(|problem| strict.error(vec![problem]))?;
         let ys = axis("y", &strict.file.y).map_err(|problem| strict.error(vec![problem]))?;
         let points = points(entries, &strict, &xs, &ys)?;
+        if let Some(why) = crate::vary::short_name_with_two_meanings(&strict.file, &points) {
+            return Err(strict.error(vec![Problem::at("", why)]));
+        }
         if let Metric::OfFamily(family) = &mut strict.file.metric {
             let unresolved = points.iter().find_map(|point: &Point| {
                 let why = family.resolve(&point.ready.measures()).err()?;

@@ -116,8 +116,8 @@ impl Load {
             Metric::Availability { grace, .. } if grace > Nanos::ZERO => Some(grace),
             _ => None,
         };
-        let first = &experiment.points[0].ready.scenario().file.workload;
-        let own = first.rate.filter(|_| !varies(file, RATE)).map(|_| first.deadline);
+        let first = experiment.points[0].ready.scenario();
+        let own = first.file.chosen_deadline().filter(|_| first.states(DEADLINE));
         let deadline = file.deadline.or(grace).or(own).unwrap_or(USUAL_DEADLINE);
 
         let warm_ups = experiment.points.iter().map(|point| usual_warm_up(point, rate.is_some()));

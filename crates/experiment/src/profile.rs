@@ -221,7 +221,9 @@ impl Profile {
         let own =
             subjects.iter().map(|subject| &subject.scenario.file.workload).find(|workload| workload.rate.is_some());
         let rate = rate.or(own.and_then(|workload| workload.rate)).unwrap_or(USUAL_RATE);
-        let deadline = deadline.or(own.map(|workload| workload.deadline)).unwrap_or(USUAL_DEADLINE);
+        let deadline = deadline
+            .or_else(|| subjects.iter().find_map(|subject| subject.scenario.file.chosen_deadline()))
+            .unwrap_or(USUAL_DEADLINE);
 
         let (mut takes_load, mut have_tcp) = (Vec::new(), Vec::new());
         for Subject { scenario, .. } in &subjects {

@@ -3,6 +3,7 @@
 //! Samples do not say whether a run had a leader or a fault, so runs are repeated until one has. For a chart that shows
 //! something, this is usually the first one of each series.
 
+use crate::Metric;
 use crate::load::{Experiment, Point};
 use crate::measure::Measured;
 use splitbrain_core::node::{Nanos, SortedMap};
@@ -35,11 +36,11 @@ pub fn vacuities(experiment: &Experiment, measured: &Measured) -> Vec<Vacuity> {
         };
 
         for (plot, measured) in experiment.plots().zip(measured.plots()) {
-            if let Some(reason) = without_data(plot, measured, series).filter(|_| !may_end_early(experiment)) {
-                add(reason, false);
-            } else if let Some(reason) = without_failover(plot, measured, series) {
-                add(reason, true);
-            }
+            let reason = without_data(plot, measured, series).filter(|_| !may_end_early(experiment));
+            reason
+                .or_else(|| without_failover(plot, measured, series))
+                .into_iter()
+                .for_each(|reason| add(reason, false));
         }
 
         // A control is better evidence, and lets a chart show on purpose that a fault does not matter.
@@ -66,13 +67,14 @@ fn without_data(plot: &Experiment, measured: &Measured, series: usize) -> Option
     is_empty.then(|| format!("no run had anything to measure for “{}”. {why}", metric.title()))
 }
 
+/// A failover that never happens has no time. For other metrics, zero is an answer.
 fn without_failover(plot: &Experiment, measured: &Measured, series: usize) -> Option<String> {
     plot.points.iter().find(|point| point.series == series)?;
 
     let is_calm = plot.points.iter().all(Point::is_calm);
     let is_zero =
         measured.samples.iter().flatten().all(|sample| matches!(sample, Sample::Amount(0) | Sample::AtLeast(_)));
-    (is_calm && is_zero && plot.file.metric.is_about_leaders())
+    (is_calm && is_zero && matches!(plot.file.metric, Metric::Leaderless { .. }))
         .then(|| format!("no run loses its leader: add a fault, such as {CRASH_OF_LEADER}"))
 }
 

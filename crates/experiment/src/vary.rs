@@ -1,12 +1,14 @@
 //! The positions on an axis, and what each changes in the scenario.
 
 use crate::chosen::{CRASHED, DOWN};
+use crate::file::ExperimentFile;
 use crate::file::{Axis, PointAt};
+use crate::load::Point;
 use crate::short::text_of_value;
 use crate::values::{ValueKind, positions};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos};
-use splitbrain_scenario::{Problem, count_of_nodes, set_value};
+use splitbrain_scenario::{Problem, count_of_nodes, second_meaning, set_value};
 
 /// A position on an axis, with its label and its changes to the scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -140,4 +142,12 @@ fn change_of(axis: &Axis, value: &Value) -> Result<Change, &'static str> {
 
 pub(crate) fn chance(value: &Value) -> Option<Chance> {
     serde_json::from_value(value.clone()).ok()
+}
+
+/// Says that an axis or a series sets a short name which is also a key of the protocol.
+pub(crate) fn short_name_with_two_meanings(file: &ExperimentFile, points: &[Point]) -> Option<String> {
+    let of_axes = file.x.iter().chain(&file.y).filter_map(|axis| axis.path.as_ref().zip(axis.values.first()));
+    let changes = Vec::from_iter(of_axes.chain(file.series.iter().flat_map(|series| &series.set)));
+    let mut configs = points.chunk_by(|one, next| one.series == next.series).map(|series| series[0].ready.config());
+    configs.find_map(|config| changes.iter().find_map(|(path, value)| second_meaning(path, value, &config)))
 }

@@ -2,7 +2,6 @@
 
 use crate::Cluster;
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::per_second::PerSecond;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Scenario, ScenarioError, ScenarioFile, USUAL_DEADLINE, USUAL_RATE, full_path};
@@ -34,9 +33,8 @@ impl CommonLoad {
         let workloads = || scenarios.iter().map(|scenario| &scenario.file.workload);
         let rate = common("rate", rate, workloads().filter_map(|workload| workload.rate).collect())?;
 
-        let chosen = workloads()
-            .filter(|workload| workload.rate.is_some() || workload.deadline != WorkloadConfig::default().deadline);
-        let deadline = common("deadline", deadline, chosen.map(|workload| workload.deadline).collect())?;
+        let chosen = scenarios.iter().filter_map(|scenario| scenario.file.chosen_deadline());
+        let deadline = common("deadline", deadline, chosen.collect())?;
         Ok(CommonLoad { rate: rate.unwrap_or(USUAL_RATE), deadline: deadline.unwrap_or(USUAL_DEADLINE) })
     }
 

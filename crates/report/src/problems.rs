@@ -32,19 +32,22 @@ fn one(error: &ScenarioError, problem: &Problem, renderer: &Renderer) -> String 
     let Some((text, at)) = place else { return format!("error: {origin}: {problem}") };
     let (line, column) = error.position(problem).unwrap_or((1, 1));
     let message = problem.to_string();
-    let (title, hint) = match message.split_once(HINT) {
+    let mut lines = message.split(escape::QUOTE);
+    let first = lines.next().unwrap_or_default();
+    let help = String::from_iter(lines.map(|line| format!("\n  {line}")));
+    let (title, hint) = match first.split_once(HINT) {
         Some((title, hint)) => (title, format!("did you mean {hint}")),
-        None => (message.as_str(), String::new()),
+        None => (first, String::new()),
     };
     let (shown, within) = line_of(text, at);
     if shown.len() > LINE_MAX {
-        return format!("error: {message}\n --> {origin}:{line}:{column}");
+        return format!("error: {first}\n --> {origin}:{line}:{column}{help}");
     }
     let (shown, within) = escaped(shown, within);
     let mark = AnnotationKind::Primary.span(within);
     let mark = if hint.is_empty() { mark } else { mark.label(hint) };
     let snippet = Snippet::source(shown.as_str()).line_start(line).path(origin.as_ref()).annotation(mark);
-    renderer.render(&[Group::with_title(Level::ERROR.primary_title(title)).element(snippet)])
+    renderer.render(&[Group::with_title(Level::ERROR.primary_title(title)).element(snippet)]) + &help
 }
 
 /// Escapes a line for the terminal, and adjusts the range. Tabs remain, and the renderer replaces them with spaces.

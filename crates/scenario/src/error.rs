@@ -59,92 +59,27 @@ impl Problem {
         self
     }
 
-    /// Describes an error of serde without the terms of Rust.
-    #[doc(hidden)]
-    pub fn in_json(error: &serde_json::Error) -> String {
-        let (problem, (line, column)) = Self::from_serde("", error);
-        format!("{} at line {line} column {column}", problem.message)
+    pub(crate) fn missing_key(key: &str) -> Self {
+        Problem { kind: ProblemKind::MissingKey(key.to_owned()), ..Problem::at("", format!("missing key `{key}`")) }
     }
 
-    /// Converts an error of serde. Also returns the line and the column at which serde stopped reading.
-    pub(crate) fn from_serde(path: &str, inner: &serde_json::Error) -> (Self, (usize, usize)) {
-        let position = (inner.line(), inner.column().max(1));
-        // serde_json ends its messages with the position. Our messages begin with it.
-        let message = inner.to_string();
-        let message = message.rsplit_once(" at line ").map_or(message.as_str(), |(message, _)| message);
-        let key = if path == "." || path == "?" { "" } else { path };
-        let kind = kind_of(message);
-        (Problem { kind, ..Problem::at(key, with_nearest(&in_plain_words(message))) }, position)
+    pub(crate) fn unknown_key(key: &str, allowed: &[&str]) -> Self {
+        Problem::unknown(ProblemKind::UnknownKey, "key", key, allowed)
     }
-}
 
-/// Returns the kind of an error of serde or serde_json, which have only texts.
-fn kind_of(message: &str) -> ProblemKind {
-    let named = || message.split('`').nth(1).unwrap_or_default().to_owned();
-    match message {
-        "expected value" => ProblemKind::MissingValue,
-        "recursion limit exceeded" => ProblemKind::TooDeep,
-        _ if message.starts_with("unknown field ") => ProblemKind::UnknownKey(named()),
-        _ if message.starts_with("unknown variant ") => ProblemKind::UnknownName(named()),
-        _ if message.starts_with("missing field ") => ProblemKind::MissingKey(named()),
-        _ => ProblemKind::Other,
-    }
-}
-
-/// Rewrites messages of serde and serde_json without Rust terms.
-fn in_plain_words(message: &str) -> String {
-    let parts = message.strip_prefix("invalid type: ").or_else(|| message.strip_prefix("invalid value: "));
-    if let Some((found, expected)) = parts.and_then(|parts| parts.rsplit_once(", expected ")) {
-        let expected = match expected {
-            "u32" => "a whole number below 2^32",
-            "u64" => "a whole number below 2^64",
-            "a sequence" => "a list",
-            "a map" => "an object",
-            "string or map" => "a name, or an object with exactly one key",
-            "map with a single key" => "an object with exactly one key",
-            "string only" => "a name, without anything in it",
-            other if other.starts_with("struct ") => "an object",
-            other => other,
+    pub(crate) fn unknown(kind: fn(String) -> ProblemKind, what: &str, found: &str, allowed: &[&str]) -> Self {
+        let hint = nearest(found, allowed).map(|nearest| format!("; did you mean `{nearest}`?")).unwrap_or_default();
+        let message = match allowed {
+            [] => format!("unknown {what} `{found}`: there are none"),
+            [_] => format!("unknown {what} `{found}`, expected {}{hint}", Problem::listed(allowed)),
+            _ => format!("unknown {what} `{found}`, expected one of {}{hint}", Problem::listed(allowed)),
         };
-        let found = match found {
-            "map" => "an object",
-            "sequence" => "a list",
-            other => other,
-        };
-        return format!("found {found}, expected {expected}");
+        Problem { kind: kind(found.to_owned()), ..Problem::at("", message) }
     }
-    if let Some((found, expected)) =
-        message.strip_prefix("invalid length ").and_then(|rest| rest.split_once(", expected "))
-    {
-        let expected = if expected.starts_with("struct ") { "an object" } else { expected };
-        return format!("found a list of {found}, expected {expected}");
-    }
-    match message {
-        _ if message.starts_with("unknown field `until`") && message.contains("`whenever`") => {
-            "`until` needs an earlier time in `at`, and no `for`, `every` or `whenever`: expected a duration in `for`"
-                .to_owned()
-        }
-        "expected value" => "expected a name, or an object with exactly one key".to_owned(),
-        "expected ident" => "expected true, false, null, or a text in double quotes".to_owned(),
-        "recursion limit exceeded" => "nested too deeply: the limit is 127 levels".to_owned(),
-        "key must be a string" => "expected a key in double quotes".to_owned(),
-        other => match other.strip_prefix("EOF while parsing ") {
-            Some(what) => format!("the file ends too early, inside {what}"),
-            None if other.starts_with("missing field ") => other.replacen("missing field", "missing key", 1),
-            None => other.replacen("unknown field", "unknown key", 1).replacen("unknown variant", "unknown name", 1),
-        },
-    }
-}
 
-/// Suggests the nearest allowed name if the message is about an unknown name.
-fn with_nearest(message: &str) -> String {
-    let quoted: Vec<&str> = message.split('`').skip(1).step_by(2).collect();
-    if let (true, Some((found, allowed))) = (message.starts_with("unknown "), quoted.split_first())
-        && let Some(nearest) = nearest(found, allowed)
-    {
-        return format!("{message}; did you mean `{nearest}`?");
+    pub(crate) fn listed(names: &[&str]) -> String {
+        format!("`{}`", names.join("`, `"))
     }
-    message.to_owned()
 }
 
 /// Escapes a text for the terminal, on one line. Cuts out the middle of a very long text.

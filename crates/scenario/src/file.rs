@@ -1,7 +1,7 @@
 //! The types of a scenario file. Unknown keys, duplicate keys and wrong types are errors.
 
 use crate::failures::Failures;
-use crate::load::{ReadError, read};
+use crate::load::read;
 use crate::{DiskSettings, Expectations, SyncTime};
 use schemars::JsonSchema;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
@@ -313,7 +313,7 @@ impl ScenarioFile {
 
     /// Reads a scenario from JSON.
     pub fn from_json(value: &serde_json::Value) -> serde_json::Result<Self> {
-        read(value).map_err(ReadError::into_inner)
+        read(value).map_err(de::Error::custom)
     }
 
     /// Returns the scenario without its planted bugs, or `None` if it has none.
@@ -350,7 +350,7 @@ impl ScenarioFile {
 
     /// Adds a fault that is given as JSON.
     pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
-        self.faults.push(read(fault).map_err(ReadError::into_inner)?);
+        self.faults.push(read(fault).map_err(de::Error::custom)?);
         self.expect.forget_as_written();
         Ok(())
     }

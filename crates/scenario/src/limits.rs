@@ -95,7 +95,7 @@ impl Limit {
     }
 
     /// Returns the verdict on a sample, unless it keeps the limit.
-    fn judge(&self, sample: Sample) -> Option<(VerdictKind, String)> {
+    fn judge(&self, sample: Sample, deadline: Nanos) -> Option<(VerdictKind, String)> {
         let Limit { key, metric, written, .. } = self;
         let (part, whole) = match sample {
             Sample::Outcome(is_so) => (is_so.into(), 1),
@@ -112,7 +112,8 @@ impl Limit {
         let is_open = matches!(sample, Sample::AtLeast(_));
         let found = format!("{}{}", if is_open { "at least " } else { "" }, self.in_words(part, whole));
         let side_in_words = if self.breaks.is_lt() { "at least" } else { "at most" };
-        let sentence = format!("expected {} {side_in_words} {written}, found {found}", metric.title());
+        let within = if metric.has_deadline() { format!(" within the deadline of {deadline}") } else { String::new() };
+        let sentence = format!("expected {} {side_in_words} {written}, found {found}{within}", metric.title());
         match side {
             Ordering::Less | Ordering::Equal if is_open && (self.breaks.is_gt() || side.is_lt()) => {
                 Some((VerdictKind::Undecided, sentence))
@@ -160,7 +161,7 @@ impl Prepared {
                     sample => sample,
                 });
             }
-            missed.extend(limit.judge(limit.metric.sample_from(&run, file, Nanos::ZERO)));
+            missed.extend(limit.judge(limit.metric.sample_from(&run, file, Nanos::ZERO), file.workload.deadline));
         }
 
         let Finished { mut verdict, summary, recording, observations, .. } = run;

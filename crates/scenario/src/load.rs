@@ -7,24 +7,20 @@
 
 pub(crate) mod check;
 mod deserialize;
-pub(crate) mod hints;
-mod problems;
 mod reader;
-mod retype;
+mod sections;
 mod strict;
 
 use crate::design::{SCRIPT, ScriptFile, include_script};
 use crate::error::line_and_column;
-use crate::resolve::Unresolved;
+use crate::resolve::{Unresolved, WrittenFault};
+use crate::syntax::Document;
 use crate::syntax::source::{LINK_MARK, STDIN, in_failure_file, text_of};
-use crate::syntax::{Document, aliases};
 use crate::{Expect, Problem, ScenarioError, ScenarioFile, apply_override};
 use check::check;
-use deserialize::{PROBLEMS_MAX, Parsed, deserialize, lies_in};
-pub(crate) use deserialize::{section, section_with};
-pub(crate) use problems::lists_for_objects;
-use problems::{counts, placed};
+use deserialize::is_independent;
 pub(crate) use reader::{ReadError, read};
+pub(crate) use sections::{PROBLEMS_MAX, lies_in, section, section_with};
 use serde_json::Value;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::SortedSet;
@@ -56,6 +52,8 @@ pub struct Scenario {
     /// The keys of the parts that could not be parsed.
     pub(crate) broken: SortedSet<String>,
     pub(crate) unresolved: Unresolved,
+    /// How the document has each of the first faults.
+    pub(crate) written_faults: Vec<WrittenFault>,
     /// The workload as it is written, if the plain one has completed it.
     pub(crate) before_plain: Option<Box<WorkloadConfig>>,
     /// What a swarm has drawn for the plan `episodes`.
@@ -74,11 +72,17 @@ impl Scenario {
         scenario.file.failures = Default::default();
         scenario.file.plan = None;
         scenario.unresolved.faults.clear();
-        scenario.unresolved.short_faults = SortedSet::new();
+        scenario.unresolved.read_early.clear();
+        scenario.written_faults.clear();
         scenario.remarks.clear();
         let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect.fixed);
         scenario.file.expect = Expect { holds, except, ..Expect::default() }.into();
         scenario
+    }
+
+    /// Returns whether the scenario lists faults, which may still wait for their protocol.
+    pub fn has_faults(&self) -> bool {
+        !self.file.faults.is_empty() || !self.unresolved.faults.is_empty()
     }
 
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
@@ -114,7 +118,7 @@ impl Scenario {
 
         let whole = |mut value: Value| match include_script(&mut value, origin) {
             Ok(()) => Ok(value),
-            Err(problem) => Err(error(placed(vec![problem], &tree).remove(0))),
+            Err(problem) => Err(error(Problem { at: Some(tree.find(&problem.key, false)), ..problem })),
         };
 
         let mut scenario = if overrides.is_empty() {
@@ -129,51 +133,17 @@ impl Scenario {
         Ok(Scenario { overrides: overrides.to_vec(), text: text.to_owned(), ..scenario })
     }
 
-    /// Gives a document its types. The result has no text, so its errors have no positions.
-    pub fn of_document(mut document: Value, origin: &str) -> Self {
-        aliases::rename_keys(&mut document);
-        let Parsed { mut file, mut problems, remarks, mut broken, unresolved } = deserialize(document);
-        if file.about.is_empty() {
-            file.about = format!("A cluster runs {}", file.protocol);
-        }
-
-        let found: Vec<Problem> = check(&file).into_iter().filter(|problem| counts(problem, &broken)).collect();
-        broken.extend(found.iter().map(|problem| problem.key.clone()).filter(|key| key == "nodes"));
-        // A bad entry has been removed, and so leaves a gap in its table.
-        let has_gap = problems.iter().any(|problem| lies_in(&problem.key, "network.rtt"));
-        problems.extend(found.into_iter().filter(|problem| !(has_gap && problem.key == "network.rtt")));
-
-        Scenario {
-            id: id_of(Path::new(origin)),
-            origin: origin.to_owned(),
-            overrides: Vec::new(),
-            file,
-            drawn: None,
-            needs_programs: true,
-            text: String::new(),
-            problems,
-            remarks,
-            broken,
-            unresolved,
-            before_plain: None,
-            episodes: None,
-            recorded_digest: None,
-            is_variant: false,
-        }
-    }
-
     /// Says which errors the overrides have caused. The others are in the text, and get their positions.
     fn blame_overrides(&mut self, written: Value, tree: &crate::syntax::place::Tree) {
         if self.problems.is_empty() {
             return;
         }
         let own = Scenario::of_document(written, &self.origin).problems;
-        let is_pending = |key: &str| self.unresolved.strays.contains_key(key) || key.starts_with("faults[");
         for problem in self.problems.iter_mut().take(PROBLEMS_MAX) {
-            if !own.contains(problem) {
+            if own.contains(problem) {
+                tree.place(std::slice::from_mut(problem));
+            } else {
                 problem.message.push_str(" (after --set)");
-            } else if !is_pending(&problem.key) {
-                *problem = placed(vec![problem.clone()], tree).remove(0);
             }
         }
     }
@@ -197,16 +167,12 @@ impl Scenario {
         document
     }
 
-    /// Returns whether a part has an error that the protocol can remove, such as a role as a target.
-    pub fn needs_protocol(&self) -> bool {
-        !self.unresolved.faults.is_empty() || !self.unresolved.strays.is_empty()
-    }
-
     /// Returns the content as a document with every key. Roles stay names, because their nodes depend on other keys.
     pub(crate) fn to_json(&self) -> Value {
         let mut scenario = self.file.to_json().expect("a scenario is plain data");
-        for pending in self.unresolved.faults.iter().filter(|it| self.file.faults.get(it.place) == Some(&it.stand_in)) {
-            scenario["faults"][pending.place] = pending.written.clone();
+        if let Some(added) = self.file.faults.strip_prefix(&self.unresolved.read_early[..]) {
+            let added = added.iter().map(|fault| serde_json::json!(fault));
+            scenario["faults"] = self.unresolved.faults.iter().cloned().chain(added).collect();
         }
         for (key, value) in &self.unresolved.strays {
             scenario["workload"]
@@ -231,17 +197,17 @@ impl Scenario {
     /// # Errors
     /// If the variant is invalid.
     pub fn with_file(&self, file: ScenarioFile) -> Result<Self, ScenarioError> {
-        let problems = check(&file);
+        let mut problems = check(&file);
+        check::of_faults(&file, &mut problems);
         let recorded_digest = self.recorded_digest.clone().filter(|_| file == self.file);
-        let (broken, unresolved, remarks) = Default::default();
+        let (broken, unresolved, remarks, written_faults) = Default::default();
         let is_variant = self.is_variant || file != self.file;
-        Scenario { file, problems, remarks, broken, unresolved, recorded_digest, is_variant, ..self.clone() }
-            .validated()
-    }
-
-    /// Returns the scenario, or the errors that have been found so far.
-    pub fn validated(self) -> Result<Self, ScenarioError> {
-        if self.problems.is_empty() { Ok(self) } else { Err(self.error(Vec::new())) }
+        let variant = Scenario { file, problems, remarks, broken, unresolved, written_faults, ..self.clone() };
+        if variant.is_valid() {
+            Ok(Scenario { recorded_digest, is_variant, ..variant })
+        } else {
+            Err(variant.error(Vec::new()))
+        }
     }
 
     /// Returns whether no error has been found so far.
@@ -270,11 +236,23 @@ impl Scenario {
         Document::of_scenario(&self.text).is_ok_and(|document| document.tree.has(key))
     }
 
+    /// Gives a problem in a fault the index that this has in the document, where faults with errors may precede it.
+    fn as_written(&self, mut problem: Problem) -> Problem {
+        if let Some((index, rest)) = problem.key.strip_prefix("faults[").and_then(|rest| rest.split_once(']'))
+            && let Some(written) = index.parse().ok().and_then(|index: usize| self.written_faults.get(index))
+        {
+            problem.key = format!("faults[{}]{rest}", written.index);
+        }
+        problem
+    }
+
     /// Combines the errors found so far with `more`. With overrides, errors have no position, because an override may
     /// be the cause.
     pub fn error(&self, more: Vec<Problem>) -> ScenarioError {
-        let more = more.into_iter().take(PROBLEMS_MAX).filter(|problem| counts(problem, &self.broken));
-        let mut problems: Vec<Problem> = self.certain_problems().into_iter().chain(more).collect();
+        let more = more.into_iter().take(PROBLEMS_MAX).map(|problem| self.as_written(problem));
+        let more = more.filter(|problem| is_independent(problem, &self.broken));
+        let strays = self.unresolved.strays.keys().filter_map(|key| problem_of_stray(key, false));
+        let mut problems: Vec<Problem> = self.problems.iter().cloned().chain(strays).chain(more).collect();
         if problems.len() > PROBLEMS_MAX + 1 {
             problems.truncate(PROBLEMS_MAX);
             let why = format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported");
@@ -288,13 +266,28 @@ impl Scenario {
         } else if self.overrides.is_empty()
             && let Ok(Document { tree, .. }) = Document::of_scenario(&self.text)
         {
-            problems = placed(problems, &tree);
+            tree.place(&mut problems);
         }
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
         let text = script.map_or_else(|| self.text.clone(), |script| script.source);
         ScenarioError { origin: self.origin.clone(), problems, text: Some(text) }
     }
+}
+
+/// Returns the error for a key at the top of a document, unless a scenario takes it without its protocol.
+pub(crate) fn problem_of_stray(key: &str, is_of_protocol: bool) -> Option<Problem> {
+    let message = match key {
+        "keys" | "participants" => return None,
+        "timeout" | "backoff" if is_of_protocol => {
+            format!("could be two keys: expected `config.{key}` for the protocol, or `workload.{key}` for the clients")
+        }
+        "timeout" | "backoff" => {
+            format!("unknown key `{key}`: the clients have `workload.{key}`, and the protocol has `config`")
+        }
+        _ => return Some(Problem::unknown_key(key, ScenarioFile::KEYS).under(key)),
+    };
+    Some(Problem { message, ..Problem::unknown_key(key, &[]).under(key) })
 }
 
 /// Returns a document with its overrides.

@@ -71,7 +71,7 @@ impl<'de> Deserialize<'de> for SyncTime {
         let written = Value::deserialize(deserializer)?;
         let has_one_key = written.as_object().is_some_and(|keys| keys.len() == 1);
         let time = if has_one_key { read(&written).map(SyncTime::Drawn) } else { read(&written).map(SyncTime::Within) };
-        time.map_err(|error| D::Error::custom(error.into_inner()))
+        time.map_err(|error| D::Error::custom(error.0.message))
     }
 }
 
@@ -94,7 +94,7 @@ pub(crate) fn check(delay: &Delay) -> Result<(), (String, String)> {
     }
 }
 
-/// Names the histograms that say nothing about their slowest observations.
+/// Names the measurements that say nothing about their slowest observations.
 pub(crate) fn warnings(ScenarioFile { network, disk, .. }: &ScenarioFile) -> Vec<String> {
     let mut delays = vec![("network.latency", &network.latency)];
     delays.extend(
@@ -105,15 +105,14 @@ pub(crate) fn warnings(ScenarioFile { network, disk, .. }: &ScenarioFile) -> Vec
     }
 
     let warning = |(key, delay): (&str, &Delay)| {
-        let Delay::Histogram(text) = delay else { return None };
-        Some(format!("`{key}`: {}", Histogram::parse(text).ok()?.cut_tail()?))
+        let cut_tail = match delay {
+            Delay::Histogram(text) => Histogram::parse(text).ok()?.cut_tail(),
+            Delay::Percentiles(given) => Percentiles::of(given).ok()?.cut_tail(),
+            _ => None,
+        };
+        Some(format!("`{key}`: {}", cut_tail?))
     };
     delays.into_iter().filter_map(warning).collect()
-}
-
-/// Returns whether the text of a histogram has round trips, of which a delay takes half.
-pub fn has_round_trips(histogram: &str) -> bool {
-    Histogram::parse(histogram).is_ok_and(|histogram| histogram.has_round_trips)
 }
 
 /// Names the form of a delay that is only percentiles, or only the text of a histogram.
@@ -123,7 +122,7 @@ pub(crate) fn expand(delay: &mut Value) {
     let has_percentile = |keys: &Object| keys.keys().any(is_percentile);
     match delay {
         Value::Object(keys) if has_percentile(keys) => *delay = json!({ "percentiles": keys }),
-        Value::String(text) if text.contains("le=") => *delay = json!({ "histogram": text }),
+        Value::String(text) if text.contains("_bucket") => *delay = json!({ "histogram": text }),
         _ => {}
     }
 }

@@ -8,7 +8,7 @@ use splitbrain_engine::per_second::PerSecond;
 
 /// The rate of a chart by default. It is light: on the default network, requests seldom overlap.
 pub const USUAL_RATE: PerSecond = PerSecond::whole(20);
-/// The deadline of a chart by default. It leaves time for a second attempt after the default timeout.
+/// The deadline of an open load by default. It leaves time for a second attempt after the default timeout.
 pub const USUAL_DEADLINE: Nanos = Nanos::from_secs(1);
 
 /// The largest number of requests that may wait at a time. Each needs a connection with links to all nodes.
@@ -25,6 +25,12 @@ impl ScenarioFile {
         self.workload.operations = usual.operations;
         self.workload.think = usual.think;
         self.workload.quiet = usual.quiet;
+    }
+
+    /// Returns the deadline that an open load in place of the clients must keep, if the scenario has chosen one.
+    pub fn chosen_deadline(&self) -> Option<Nanos> {
+        let WorkloadConfig { rate, deadline, .. } = self.workload;
+        (rate.is_some() || deadline != WorkloadConfig::default().deadline).then_some(deadline)
     }
 
     /// Returns the time at which the faults end. They stay until the last request of an open load is due.

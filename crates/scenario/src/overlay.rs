@@ -2,9 +2,9 @@
 
 use crate::syntax::aliases::{CONFIG_KEYS, FAULT_KEYS, full_path, is_of_protocol, rename_keys, without_unit};
 use crate::syntax::fault::{SHAPES, Statement};
-use crate::syntax::values::LINK_KEYS;
-use crate::syntax::verbatim::{is_text, keep_spelling, reaches_program};
-use crate::syntax::{Object, move_into, plain_json, plain_scalar, rename};
+use crate::syntax::values::{DISTRIBUTIONS, LINK_KEYS};
+use crate::syntax::verbatim::{is_text, reaches_program};
+use crate::syntax::{Object, json, move_into, plain_scalar, rename};
 use crate::{Problem, ScenarioFile, split_command};
 use serde_json::{Value, json};
 use splitbrain_core::node::NodeRole;
@@ -77,11 +77,7 @@ pub fn apply_value(scenario: &mut Value, path: &str, value: Value) -> Result<(),
 
 /// Reads the value for a path from the command line. The shell may have removed its quotes: `[150ms,300ms]`.
 pub fn value_of_text(path: &str, text: &str) -> Value {
-    let parse = |json: &str| {
-        let mut value = serde_json::from_str::<Value>(&plain_json(json)).ok()?;
-        keep_spelling(&mut value, json, path);
-        Some(value)
-    };
+    let parse = |json: &str| json::read(json, reaches_program(path)).ok().map(|document| document.value);
     let has_brackets = text.starts_with(['[', '{']) && !text.contains('"') && !is_text(path);
     let requoted =
         || ["[]{},:", "[],"].iter().filter(|_| has_brackets).find_map(|marks| parse(&with_quotes(text, marks)));
@@ -133,10 +129,19 @@ fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, Strin
     let mut here = scenario;
     let is_in_config = path.starts_with("config");
     for (depth, &key) in steps.iter().enumerate() {
+        let outer = depth.checked_sub(1).filter(|_| !is_in_config).map_or("", |outer| steps[outer]);
+        let is_delay = ["latency", "sync"].contains(&outer);
+
         // These have exactly one key, so another one replaces it.
-        let is_choice = depth > 0 && ["latency", "shape", "change"].contains(&steps[depth - 1]) && !is_in_config;
+        let is_choice = ["shape", "change"].contains(&outer) || is_delay && meant(key, &DISTRIBUTIONS).is_some();
         if here.is_null() || is_choice && here.get(key).is_none() && !here.is_array() {
             *here = json!({});
+        }
+        // A path need not name the distribution.
+        let names =
+            here.as_object().into_iter().flat_map(Object::keys).filter(|name| meant(name, &DISTRIBUTIONS).is_some());
+        if let Some(name) = names.last().filter(|_| is_delay && !is_choice).cloned() {
+            here = &mut here[name];
         }
 
         let place = key.parse::<usize>().ok();
@@ -175,6 +180,7 @@ fn take_over(keys: &mut Object, key: &str) {
         "for" => &["until"],
         "until" => &["for"],
         "nodes" => &["participants"],
+        "participants" if keys.contains_key("protocol") => &["nodes"],
         "mix" => &["read_ratio"],
         "command" => &["bin", "args"],
         "isolation" => &["consistency_models"],
@@ -212,6 +218,7 @@ fn path_in_fault<'p>(fault: &mut Value, mut steps: Vec<&'p str>, zones: &[NodeRo
         statement.is_nested |= steps.is_empty();
     }
 
+    let names_straggle = steps.contains(&"straggle");
     if let Some(first) = steps.first_mut() {
         *first = FAULT_KEYS.iter().find(|(others, _)| others.contains(first)).map_or(*first, |(_, usual)| usual);
         let key = *first;
@@ -219,6 +226,9 @@ fn path_in_fault<'p>(fault: &mut Value, mut steps: Vec<&'p str>, zones: &[NodeRo
             statement.keys.remove("after");
         }
         if kind.keys.contains(&"network") {
+            if names_straggle {
+                statement.add_delay();
+            }
             LINK_KEYS.iter().for_each(|key| move_into(&mut statement.keys, key, "network"));
         }
 

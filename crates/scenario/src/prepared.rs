@@ -11,7 +11,7 @@ use crate::network::resolve_network;
 use crate::plan::faults_of;
 use crate::protocol::{ConfigOf, Configured, ProtocolType};
 use crate::regions::connect_clients;
-use crate::resolve::fit::check_faults;
+use crate::resolve::fit::{check_faults, check_short_names, respell_kinds};
 use crate::variants::with_variants;
 use crate::{Problem, ProblemKind, Scenario, ScenarioError, ScenarioFile};
 use splitbrain_core::node::{Delays, FormerBehaviour, Harness, LONGEST, Leaders, Nanos, NodeRole, Protocol, SortedMap};
@@ -72,6 +72,7 @@ impl Prepared {
         let harness = harness.unwrap_or_default();
         let members = scenario.file.nodes - harness.helpers;
         complete_workload(&mut scenario, config.as_deref(), &harness);
+        respell_kinds(&mut scenario.file, config.as_deref());
         let declared = scenario.clone();
         found.extend(add_plan(&mut scenario, config.as_deref(), members).err());
         // After an error, a key of a rate may be missing only because its value was wrong.
@@ -91,7 +92,9 @@ impl Prepared {
         // Without a valid configuration, it is unknown whether there are leaders.
         let assumed = config.is_none().then(|| Leaders::elected(members));
         let family = protocol.family.with_leaders(harness.leaders.as_ref().or(assumed.as_ref()));
-        check_faults(&scenario, protocol, &harness, &family, &mut found);
+        let kinds = config.as_deref().map(Configured::message_kinds).unwrap_or_default();
+        check_faults(&scenario, members, &family, &kinds, &mut found);
+        found.extend(config.as_deref().map(|config| check_short_names(&scenario, config)).unwrap_or_default());
         if config.is_some() {
             found.extend(crate::harness::problems(file, &harness, kind));
             found.extend(crate::open_load::problem(file, &harness));
@@ -211,19 +214,16 @@ fn add_failures(file: &mut ScenarioFile, family: &Outline, members: u32) -> Resu
 
 /// Returns the names that the protocol has for nodes. If the configuration has errors, which are reported later, these
 /// are the names of the default one.
-pub(crate) fn roles_in(protocol: &ProtocolType, file: &ScenarioFile) -> Vec<NodeRole> {
-    let mut file = file.clone();
-    crate::resolve::config::respell_names(&mut file, protocol);
-    let config = checked_config(protocol, &file, &mut Vec::new()).or_else(|| {
-        file.config.clear();
-        checked_config(protocol, &file, &mut Vec::new())
-    });
+pub(crate) fn roles_in(protocol: &ProtocolType, file: &ScenarioFile, config: Option<&dyn Configured>) -> Vec<NodeRole> {
+    let usual =
+        || checked_config(protocol, &ScenarioFile { config: Default::default(), ..file.clone() }, &mut Vec::new());
+    let usual = config.is_none().then(usual).flatten();
 
-    let roles = |config: Box<dyn Configured>| {
+    let roles = |config: &dyn Configured| {
         let aliases = config.harness(file.nodes).aliases.into_iter().map(|(node, name)| NodeRole::of(&name, [node]));
         config.roles(file.nodes).into_iter().chain(aliases).collect()
     };
-    config.and_then(|config| catch_panic(|| roles(config)).ok()).unwrap_or_default()
+    config.or(usual.as_deref()).and_then(|config| catch_panic(|| roles(config)).ok()).unwrap_or_default()
 }
 
 /// Returns the delays of a cluster without active faults.

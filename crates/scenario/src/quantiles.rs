@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 /// The highest quantile in a table. Rarer values, about one in a million, are cut off.
-const LAST: f64 = 1.0 - 1.0 / (CELLS * CELLS) as f64;
+pub(crate) const LAST: f64 = 1.0 - 1.0 / (CELLS * CELLS) as f64;
 
 /// Converts a delay of a scenario to a distribution that the engine can draw from. An invalid one takes no time.
 pub fn resolve(delay: &Delay) -> Draw {

@@ -14,33 +14,32 @@ use crate::load::check;
 use crate::prepared::{checked_config, roles_in};
 use crate::protocol::ProtocolType;
 use crate::syntax::Object;
-use crate::{Problem, Scenario};
-use faults::{Cluster, Neighbours, read_fault};
+use crate::{Problem, Scenario, ScenarioError};
+use faults::Cluster;
 use serde_json::Value;
-use splitbrain_core::node::{Harness, SortedSet};
-use splitbrain_engine::cluster::panics::catch_panic;
+use splitbrain_core::node::{NodeRole, SortedSet};
 use splitbrain_engine::config::Transport;
 use splitbrain_engine::faults::declared::{Crash, Fault, Kill, Kind};
 
 /// The parts of a document that only its protocol can read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Unresolved {
-    pub faults: Vec<PendingFault>,
-    /// The indexes of the faults that are sentences or flat objects.
-    pub short_faults: SortedSet<usize>,
+    /// The faults as they are written.
+    pub faults: Vec<Value>,
+    /// What `file.faults` shows of them to a caller without the protocol. If it changes these, its own stay.
+    pub read_early: Vec<Fault>,
     /// The keys at the top of the document that may belong to the protocol.
     pub strays: Object,
     /// The keys of `workload` that the document has. `None` if the workload is complete.
     pub workload: Option<SortedSet<String>>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct PendingFault {
-    /// Its index in `faults`.
-    pub place: usize,
-    pub written: Value,
-    /// The fault that is in the scenario meanwhile. If a program replaces that one, its own stays.
-    pub stand_in: Fault,
+/// How the document has a fault.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct WrittenFault {
+    pub index: usize,
+    /// Whether it is a sentence or a flat object.
+    pub is_short: bool,
 }
 
 impl Scenario {
@@ -48,15 +47,29 @@ impl Scenario {
     pub(crate) fn resolve(&mut self, protocol: &ProtocolType, found: &mut Vec<Problem>) {
         config::adopt_strays(self, protocol);
         config::complete(&mut self.file, protocol);
-
-        if !self.unresolved.faults.is_empty() {
-            self.read_pending_faults(protocol);
-        }
         config::respell_names(&mut self.file, protocol);
+
+        let Unresolved { faults, read_early, .. } = &mut self.unresolved;
+        let (written, read_early) = (std::mem::take(faults), std::mem::take(read_early));
+        if !written.is_empty() && self.file.faults.starts_with(&read_early) {
+            let added = self.file.faults.split_off(read_early.len());
+            self.file.faults.clear();
+            let mut file = self.file.clone();
+            if protocol.kind().needs_programs {
+                _ = programs::rename_keys(&mut file, protocol);
+            }
+            let config = checked_config(protocol, &file, &mut Vec::new());
+            let names = [self.zones(), roles_in(protocol, &file, config.as_deref())].concat();
+            self.read_faults(&written, &Cluster::of_protocol(&names, protocol, config.as_deref(), &file));
+            self.file.faults.extend(added);
+        }
+        check::of_faults(&self.file, found);
+
+        let transport = self.file.network.transport;
+        self.file.faults.iter_mut().for_each(|fault| config::respell_facts(fault, protocol.family));
         if protocol.kind().needs_programs {
             found.extend(programs::rename_keys(&mut self.file, protocol).err());
         } else {
-            let transport = self.file.network.transport;
             self.file.faults.iter_mut().for_each(|fault| choose_end_of_node(fault, transport));
         }
 
@@ -65,59 +78,40 @@ impl Scenario {
         found.extend(repairs::useless_recovery(&self.file).filter(|_| self.is_valid()));
     }
 
-    /// Returns the problems that are certain. A fault may use names that only its protocol knows, given the nodes.
-    pub(crate) fn certain_problems(&self) -> Vec<Problem> {
-        let is_pending = belongs_to(&self.unresolved.faults);
-        let is_open = |problem: &&Problem| problem.at.is_none() && is_pending(&problem.key);
-        let lacks_names = !self.has_nodes() || self.broken.contains("protocol");
-        self.problems.iter().filter(|problem| !(lacks_names && is_open(problem))).cloned().collect()
+    /// Reads the faults for a caller that has no protocol, and returns the scenario or its errors.
+    pub fn validated(self) -> Result<Self, ScenarioError> {
+        let mut read = self.clone();
+        if self.unresolved.read_early.is_empty() && !self.unresolved.faults.is_empty() {
+            read.read_faults(&self.unresolved.faults, &Cluster::with_names(&self.zones()));
+            read.unresolved.read_early.clone_from(&read.file.faults);
+        }
+
+        let mut found = Vec::new();
+        check::of_faults(&read.file, &mut found);
+        let error = read.error(found);
+        if error.problems.is_empty() { Ok(read) } else { Err(error) }
     }
 
-    fn read_pending_faults(&mut self, protocol: &ProtocolType) {
-        let (file, pending) = (&self.file, std::mem::take(&mut self.unresolved.faults));
-        let mut complete = file.clone();
-        complete.faults.clear();
-        if protocol.kind().needs_programs {
-            _ = programs::rename_keys(&mut complete, protocol);
-        }
-        let config = checked_config(protocol, &complete, &mut Vec::new());
-        let harness: Harness = config.and_then(|it| catch_panic(|| it.harness(file.nodes)).ok()).unwrap_or_default();
-        let zones =
-            file.network.zones.iter().map(|(name, nodes)| splitbrain_core::node::NodeRole::of(name, nodes.clone()));
-        let names = Vec::from_iter(zones.chain(roles_in(protocol, &complete)));
-        let cluster = Cluster::of_protocol(&names, protocol, &harness, &complete);
+    fn zones(&self) -> Vec<NodeRole> {
+        self.file.network.zones.iter().map(|(name, nodes)| NodeRole::of(name, nodes.clone())).collect()
+    }
 
-        // A duplicate key has its position already, and stays an error.
-        let is_pending = belongs_to(&pending);
-        self.problems.retain(|problem| problem.at.is_some() || !is_pending(&problem.key));
-        self.remarks.retain(|remark| !is_pending(&remark.key));
-        self.broken.retain(|key| !is_pending(key));
-
-        for PendingFault { place, written, stand_in } in pending {
-            if self.file.faults.get(place) != Some(&stand_in) {
-                continue;
-            }
-            let key = format!("faults[{place}]");
-            let neighbours = (self.file.faults.len() > 1).then(|| Neighbours::after(&self.file.faults[..place]));
-            let read = read_fault(&key, &written, neighbours, &cluster);
+    fn read_faults(&mut self, written: &[Value], cluster: &Cluster) {
+        (self.file.faults, self.written_faults, self.remarks) = Default::default();
+        for (index, fault) in written.iter().enumerate() {
+            let key = format!("faults[{index}]");
+            let read = cluster.read(&key, fault, (written.len() > 1).then_some(&self.file.faults[..]));
             self.problems.extend(read.problems);
             self.remarks.extend(read.remarks);
             match read.fault {
-                Some(fault) => self.file.faults[place] = fault,
+                Some(fault) => {
+                    self.file.faults.push(fault);
+                    self.written_faults.push(WrittenFault { index, is_short: read.is_short });
+                }
                 None => _ = self.broken.insert(key),
             }
         }
-
-        let mut of_faults = Vec::new();
-        check::of_faults(&self.file, &mut of_faults);
-        self.problems.extend(of_faults.into_iter().filter(|problem| is_pending(&problem.key)));
     }
-}
-
-/// Returns a test of whether a key lies in one of these faults.
-fn belongs_to(faults: &[PendingFault]) -> impl Fn(&str) -> bool + use<> {
-    let places: SortedSet<String> = faults.iter().map(|fault| format!("faults[{}]", fault.place)).collect();
-    move |key| key.find(']').is_some_and(|end| places.contains(&key[..=end].to_owned()))
 }
 
 /// A simulated node has no processes. Only its connections can show whether its machine has survived.

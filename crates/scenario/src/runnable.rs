@@ -199,7 +199,7 @@ impl Runnable for Prepared {
     fn roles(&self) -> Vec<NodeRole> {
         let file = &self.scenario.file;
         let zones = file.network.zones.iter().map(|(name, nodes)| NodeRole::of(name, nodes.clone()));
-        zones.chain(roles_in(self.protocol(), file)).collect()
+        zones.chain(roles_in(self.protocol(), file, Some(&*self.config))).collect()
     }
 
     fn config(&self) -> serde_json::Value {

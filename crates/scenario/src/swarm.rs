@@ -11,7 +11,8 @@ pub(crate) mod scale;
 
 use crate::plan::WALK;
 use crate::{
-    Divergence, Finished, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, set_value,
+    Divergence, Finished, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, full_path,
+    set_value,
 };
 use conditions::network;
 use features::Selection;
@@ -95,6 +96,11 @@ impl Swarm {
 
     fn sharing(mut scenario: Scenario, choices: Arc<Choices>, prepare: Arc<Prepare>) -> Result<Self, ScenarioError> {
         let plain = prepare(scenario.clone())?;
+        // Callers look at the faults, but each variant reads them again: the nodes of a role depend on its draws.
+        if scenario.file.faults.is_empty() {
+            scenario.file.faults.clone_from(&plain.declared().file.faults);
+            scenario.unresolved.read_early.clone_from(&scenario.file.faults);
+        }
         // Features name their plans, and the user may have written this one with capitals.
         scenario.file.plan.iter_mut().for_each(|plan| plan.make_ascii_lowercase());
         for (path, values) in &scenario.file.swarm {
@@ -190,7 +196,10 @@ impl Swarm {
         // Every key of the workload is stated here, so the variant gets the demanding one.
         let mut scenario = self.scenario.to_json();
         // An open load costs many times as much as clients that wait. An override can bring it back.
-        let drops_load = |key: &str| self.scale.drops_open_load && ["rate", "warm_up"].contains(&key);
+        let has_load_deadline =
+            self.scenario.file.workload.rate.is_some() && !self.scenario.states("workload.deadline");
+        let is_of_load = |key: &str| ["rate", "warm_up"].contains(&key) || key == "deadline" && has_load_deadline;
+        let drops_load = |key: &str| self.scale.drops_open_load && is_of_load(key);
         scenario["workload"].as_object_mut()?.retain(|key, _| key != "once" && !drops_load(key));
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         if self.plain.harness().design.is_some() {
@@ -233,6 +242,7 @@ impl Swarm {
 
         // The faults already contain their overrides, and `faults+=…` must not add one twice.
         let draws_faults = self.scenario.file.swarm.keys().any(|path| path.starts_with("faults"));
+        self.keep_delays(&mut scenario);
         for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")).chain(further) {
             apply_override(&mut scenario, change).ok()?;
         }
@@ -256,6 +266,18 @@ impl Swarm {
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
         variant
+    }
+
+    /// Restores the distributions into which an override reaches, because a drawn one may lack that key.
+    fn keep_delays(&self, variant: &mut Value) {
+        let Scenario { file, overrides, .. } = &self.scenario;
+        let reaches_into = |path: &str| overrides.iter().any(|change| full_path(change).starts_with(path));
+        if reaches_into("network.latency.") {
+            variant["network"]["latency"] = json!(file.network.latency);
+        }
+        if reaches_into("disk.sync.") {
+            variant["disk"]["sync"] = json!(file.disk.sync);
+        }
     }
 
     /// Adds the user's checks to those of the features, which would replace them.

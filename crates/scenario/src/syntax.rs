@@ -11,7 +11,7 @@
 pub(crate) mod aliases;
 mod compose;
 pub(crate) mod fault;
-mod json;
+pub(crate) mod json;
 pub(crate) mod place;
 pub(crate) mod source;
 pub(crate) mod values;
@@ -19,7 +19,8 @@ pub(crate) mod verbatim;
 mod yaml;
 
 use crate::Problem;
-pub(crate) use json::plain_json;
+use crate::error::line_and_column;
+use crate::load::read;
 use place::Tree;
 use serde_json::{Map, Value};
 pub(crate) use yaml::plain_scalar;
@@ -37,14 +38,7 @@ pub(crate) struct Document {
 impl Document {
     /// Reads JSON, or else YAML. The content decides, because standard input and links have no file name.
     pub fn read(text: &str) -> Result<Document, Problem> {
-        if let Some(advice) = compose::advice(text) {
-            return Err(Problem::at("", advice));
-        }
-        Document::of_any_file(text)
-    }
-
-    fn of_any_file(text: &str) -> Result<Document, Problem> {
-        let as_json = match json::read(text) {
+        let as_json = match json::read(text, false) {
             Ok(document) => return Ok(document),
             Err(problem) => problem,
         };
@@ -59,6 +53,9 @@ impl Document {
     /// Reads a scenario, and gives its keys their usual names.
     pub fn of_scenario(text: &str) -> Result<Document, Problem> {
         let mut document = Document::read(text)?;
+        if let Some(advice) = compose::advice(&document.value) {
+            return Err(Problem::at("", advice));
+        }
         for moved in aliases::rename_keys(&mut document.value) {
             document.tree.relocate(&moved.from, &moved.to);
         }
@@ -66,20 +63,17 @@ impl Document {
     }
 }
 
-/// Parses the text of a file, without the positions of errors that a scenario has.
+/// Reads a file other than a scenario.
 ///
 /// # Errors
-/// If the text has another mistake.
-pub fn json_of<T: serde::de::DeserializeOwned>(text: &str) -> serde_json::Result<T> {
-    let as_json = match serde_json::from_str(&plain_json(text)) {
-        Err(error) if !error.is_data() || !json::is_meant(text) => error,
-        read => return read,
+/// Returns the first mistake, with its line and column.
+pub fn json_of<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
+    let in_words = |Problem { at, message, .. }| {
+        let (line, column) = line_and_column(text, at.map_or(0, |at| at.start));
+        format!("{message} at line {line} column {column}")
     };
-    match Document::of_any_file(text) {
-        Ok(document) => serde_json::from_value(document.value),
-        Err(_) if json::is_meant(text) => Err(as_json),
-        Err(problem) => Err(serde::de::Error::custom(problem.message)),
-    }
+    let Document { value, tree, .. } = Document::read(text).map_err(in_words)?;
+    read(&value).map_err(|error| in_words(Problem { at: Some(tree.find(&error.0.key, false)), ..*error.0 }))
 }
 
 pub(crate) fn items(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {

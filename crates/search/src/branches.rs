@@ -10,7 +10,7 @@ use serde_json::json;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Expect, Finished, Problem, Runnable, Scenario, ScenarioError, SeedRange, Verdict};
+use splitbrain_scenario::{Expect, Finished, Problem, Runnable, Scenario, ScenarioError, SeedRange, Verdict, json_of};
 use trunk::{Change, Link, Trunk, keeps_past};
 use words::{Described, parse};
 
@@ -192,11 +192,11 @@ impl Branches {
     #[doc(hidden)]
     pub fn restore(&mut self, interventions: &str) -> Result<u32, String> {
         let link = if interventions.trim_start().starts_with('[') {
-            serde_json::from_str(interventions).map(Link::of_former)
+            json_of(interventions).map(Link::of_former)
         } else {
-            serde_json::from_str(interventions)
+            json_of(interventions)
         };
-        let Link { changes, demanding } = link.map_err(|error| Problem::in_json(&error))?;
+        let Link { changes, demanding } = link?;
         if demanding {
             self.trunk.scenario.use_demanding_workload();
             self.trunk.is_demanding = true;

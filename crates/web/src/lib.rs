@@ -126,7 +126,7 @@ impl Playground {
     /// # Errors
     /// If the request cannot be carried out.
     pub fn ask(&mut self, request: &str) -> Result<Vec<u8>, String> {
-        let answer = self.session.handle(serde_json::from_str(request).map_err(|error| Problem::in_json(&error))?);
+        let answer = self.session.handle(json_of(request)?);
         self.session.branches.tidy_up();
         answer
     }
@@ -140,9 +140,9 @@ impl Playground {
 pub fn chart(scenario: &str, origin: &str, keys: &str) -> Result<String, String> {
     const ORIGIN: &str = "experiment.json";
 
-    let mut file: Value = serde_json::from_str(keys).map_err(|error| Problem::in_json(&error))?;
+    let mut file: Value = json_of(keys)?;
     let scenario = scenario_text(&entries(), scenario, origin).map_err(in_words)?;
-    file["scenario"] = json_of(&scenario).map_err(|error| Problem::in_json(&error))?;
+    file["scenario"] = json_of(&scenario)?;
     let text = format!("{file:#}\n");
 
     let strict = Strict::<ExperimentFile>::parse(&text, ORIGIN);

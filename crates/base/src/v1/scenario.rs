@@ -204,7 +204,8 @@ impl Scenario {
     /// # Errors
     /// If the file cannot be read or is not valid JSON. With overrides, also if the file itself contains an error.
     pub fn read_so_far(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
-        inner::Scenario::read_with_recovery(path, overrides).map(Released::from_inner)
+        let scenario = inner::Scenario::read_with_recovery(path, overrides)?;
+        Ok(Released::from_inner(scenario.clone().validated().unwrap_or(scenario)))
     }
 
     /// Returns the same scenario without faults. It expects only that the same checks hold.

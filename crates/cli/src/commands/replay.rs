@@ -21,7 +21,7 @@ use splitbrain_registry::find;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::{count, number};
-use splitbrain_scenario::{Finished, Problem, Scenario, ScenarioFile, VerdictKind, json_of};
+use splitbrain_scenario::{Finished, Scenario, ScenarioFile, VerdictKind, json_of};
 use splitbrain_search::replay::PerMillion;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -271,10 +271,8 @@ fn replay_as(
         return scenarios::replay_scenario(&opened, args.search, None, searcher);
     }
 
-    let recorded: FailureFile = json_of(text).map_err(|error| {
-        let why = Problem::in_json(&error);
-        Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
-    })?;
+    let recorded: FailureFile = json_of(text)
+        .map_err(|why| Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}")))?;
     let opened = open(catalog, Scenario::parse(current, &name, &[])?)?;
 
     // Other seeds could need files that an archive lacks, and its programs cannot have been fixed.

@@ -16,7 +16,7 @@ pub(crate) fn without_faults(opened: &Opened) -> Result<Box<dyn Runnable>, Failu
             format!("{} is a schedule: its faults cannot be left out, so there is nothing to compare", scenario.origin);
         return Err(Failure::Bad(why));
     }
-    if scenario.file.faults.is_empty() {
+    if !scenario.has_faults() {
         let why = format!("{} has no faults, so there is nothing to compare", scenario.origin);
         return Err(Failure::Bad(why));
     }

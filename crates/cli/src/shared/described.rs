@@ -46,7 +46,7 @@ fn scenario(catalog: &Catalog, path: &Path) -> Result<Scenario, ScenarioError> {
         Some(text) => Scenario::parse_with_recovery(text, &path.to_string_lossy(), &[]),
         None => Scenario::read_with_recovery(path, &[]),
     }?;
-    if scenario.is_valid() || scenario.needs_protocol() { Ok(scenario) } else { Err(scenario.error(Vec::new())) }
+    if scenario.is_valid() { Ok(scenario) } else { Err(scenario.error(Vec::new())) }
 }
 
 /// Explains a scenario, an experiment or a claim, with the command that runs it.

@@ -12,7 +12,7 @@ use serde_json::Value;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
-use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, json_of};
+use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::replay::Control;
 use splitbrain_search::shrink::Reason;
@@ -39,7 +39,7 @@ fn failure_in(path: &Path) -> Result<Option<FailureFile>, String> {
     match json_of(&text) {
         Ok(file) => Ok(Some(file)),
         Err(_) if json_of::<Value>(&text).is_ok_and(|file| file.get("protocol").is_some()) => Ok(None),
-        Err(error) => Err(format!("this is not a failure file: {}", Problem::in_json(&error))),
+        Err(error) => Err(format!("this is not a failure file: {error}")),
     }
 }
 

@@ -66,3 +66,10 @@ pub fn unknown(what: &str, name: &str, allowed: &[&str]) -> String {
     let hint = nearest(name, allowed).map_or(String::new(), |nearest| format!("; did you mean `{nearest}`?"));
     format!("unknown {what} `{name}`, expected one of {}{hint}", allowed.join(", "))
 }
+
+/// Returns the allowed name from which `found` differs by one slip of the fingers, after its first letter. A word that
+/// is merely similar may mean something else: `block` is no `clock`.
+#[doc(hidden)]
+pub fn slip_of<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
+    allowed.iter().copied().find(|name| name.get(..1) == found.get(..1) && strsim::osa_distance(found, name) == 1)
+}

@@ -12,7 +12,7 @@ use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_experiment::{
     ChartKind, Experiment, LoadInWords, Metric, Point, Sample, Statistic, interval_of_share, setting,
 };
-use splitbrain_scenario::{ScenarioFile, has_round_trips};
+use splitbrain_scenario::ScenarioFile;
 use std::collections::BTreeSet;
 
 /// Returns the phrases, with the most important first. A chart of a single run has no `plots`.
@@ -340,10 +340,7 @@ fn words(value: &Value) -> String {
             let all: Vec<String> = all.iter().map(words).collect();
             all.join(if all.len() == 2 && all[0].starts_with(char::is_numeric) { " to " } else { ", " })
         }
-        Value::Object(all) if all.contains_key("histogram") => match value["histogram"].as_str() {
-            Some(text) if has_round_trips(text) => "half of a histogram of round trips".to_owned(),
-            _ => "from a histogram".to_owned(),
-        },
+        Value::Object(all) if all.contains_key("histogram") => "from a histogram".to_owned(),
         Value::Object(all) => {
             all.iter().map(|(key, one)| format!("{key} {}", words(one))).collect::<Vec<_>>().join(", ")
         }

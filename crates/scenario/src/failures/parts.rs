@@ -121,8 +121,7 @@ impl ScenarioFile {
                     .map_or(Ok(true), |only| self.selects(only, kind))
                     .map_err(|why| wrong(".only", why))?
                 {
-                    let fault =
-                        read(&self.fault_of(kind)).map_err(|error| wrong("", error.into_inner().to_string()))?;
+                    let fault = read(&self.fault_of(kind)).map_err(|error| wrong("", error.0.message))?;
                     *part = Some(Part { kind: kind.clone(), mtbf, mttr: rate.mttr, fault });
                     applies = true;
                 }

@@ -13,7 +13,9 @@ const CLIENTS_MAX: u32 = 10_000;
 /// The maximum number of keys in use at a time.
 const KEYS_MAX: u32 = 1_000_000;
 
-/// Returns all errors that do not depend on the protocol.
+const OWN_FAULTS: &str = "cannot be combined with `schedule`, which contains its own faults";
+
+/// Returns all errors that do not depend on the protocol, apart from those in faults.
 pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
     let mut found = Vec::new();
     let mut bad = |key: &str, message: String| found.push(Problem::at(key, message));
@@ -38,7 +40,6 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
         if file.run.length == Nanos::ZERO {
             bad("run.for", "0s is not allowed: expected more than 0s".to_owned());
         }
-        of_faults(file, &mut found);
         check_changes(file, &mut found);
         check_workload(&file.workload, &mut found);
         check_bounds(file, &mut found);
@@ -48,11 +49,9 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
     if schedule.is_empty() {
         bad("schedule", "the list is empty: expected at least one line".to_owned());
     }
-    for (key, given) in
-        [("faults", !file.faults.is_empty()), ("failures", !file.failures.is_empty()), ("plan", file.plan.is_some())]
-    {
+    for (key, given) in [("failures", !file.failures.is_empty()), ("plan", file.plan.is_some())] {
         if given {
-            bad(key, "cannot be combined with `schedule`, which contains its own faults".to_owned());
+            bad(key, OWN_FAULTS.to_owned());
         }
     }
     let without_effect = [
@@ -142,29 +141,20 @@ fn check_changes(file: &ScenarioFile, found: &mut Vec<Problem>) {
 }
 
 pub(crate) fn of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
-    names_of_faults(file, found);
-    clients_of_faults(file, found);
-}
-
-fn names_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
-    let mut names = SortedSet::new();
-    for (place, fault) in file.faults.iter().enumerate() {
-        if let Some(name) = fault.name.as_deref()
-            && !names.insert(name)
-        {
-            let key = format!("faults[{place}].{}.name", fault.kind.word());
-            found.push(Problem::at(key, format!("`{name}` is used twice: each fault needs its own name")));
-        }
+    if file.schedule.is_some() && !file.faults.is_empty() {
+        return found.push(Problem::at("faults", OWN_FAULTS));
     }
-}
 
-fn clients_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
-    let count = file.workload.clients;
+    let (mut names, clients) = (SortedSet::new(), file.workload.clients);
     for (place, fault) in file.faults.iter().enumerate() {
+        let mut bad =
+            |key: &str, why| found.push(Problem::at(format!("faults[{place}].{}.{key}", fault.kind.word()), why));
+        if let Some(name) = fault.name.as_deref().filter(|name| !names.insert(*name)) {
+            bad("name", format!("`{name}` is used twice: each fault needs its own name"));
+        }
         for (party, key) in fault.shape().map(Shape::parties).unwrap_or_default() {
-            if party.client().is_some_and(|client| client.index() >= count as usize) {
-                let why = format!("unknown client {party}, expected c1 to c{count}");
-                found.push(Problem::at(format!("faults[{place}].{}.{key}", fault.kind.word()), why));
+            if party.client().is_some_and(|client| client.index() >= clients as usize) {
+                bad(key, format!("unknown client {party}, expected c1 to c{clients}"));
             }
         }
     }

@@ -1,6 +1,5 @@
 //! Loads other JSON files as strictly as scenarios: all errors together, each with its position.
 
-use super::problems::{lists_for_objects, placed};
 use super::section;
 use crate::syntax::Document;
 use crate::syntax::source::text_of;
@@ -39,22 +38,16 @@ impl<T: Serialize + DeserializeOwned> Strict<T> {
     pub fn parse(text: &str, origin: &str) -> Result<Self, ScenarioError> {
         let error = |problems| ScenarioError { origin: origin.to_owned(), problems, text: Some(text.to_owned()) };
         let document = Document::read(text).map_err(|problem| error(vec![problem]))?;
-        let Document { value: said, tree, duplicates: mut problems } = document;
-        let file: Option<T> = section("", said.clone(), &mut problems);
-        if let (Some(file), true) = (&file, problems.is_empty()) {
-            let meant = serde_json::to_value(file).map_err(|why| error(vec![Problem::at("", why.to_string())]))?;
-            lists_for_objects(&said, &meant, &mut String::new(), &mut problems);
-        }
-        match file {
-            Some(file) if problems.is_empty() => Ok(Strict { origin: origin.to_owned(), text: text.to_owned(), file }),
-            _ => Err(error(placed(problems, &tree))),
-        }
+        let Document { value, tree, duplicates: mut problems } = document;
+        let file = section("", value, &mut problems).filter(|_| problems.is_empty());
+        tree.place(&mut problems);
+        Ok(Strict { origin: origin.to_owned(), text: text.to_owned(), file: file.ok_or_else(|| error(problems))? })
     }
 
     /// Adds positions to problems that were found after parsing, and combines them into one error.
     pub fn error(&self, mut problems: Vec<Problem>) -> ScenarioError {
         if let Ok(Document { tree, .. }) = Document::read(&self.text) {
-            problems = placed(problems, &tree);
+            tree.place(&mut problems);
         }
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }

@@ -28,7 +28,7 @@ struct Bucket {
 struct Sample<'t> {
     name: &'t str,
     /// Without `le`, each as `name="value"`.
-    labels: Vec<&'t str>,
+    labels: Vec<String>,
     le: Option<&'t str>,
     value: f64,
 }
@@ -36,8 +36,6 @@ struct Sample<'t> {
 pub(crate) struct Histogram {
     /// In ascending order, with bounds in nanoseconds. The last bound is infinite.
     buckets: Vec<Bucket>,
-    /// Whether the bounds were halved, because a delay is one way.
-    pub has_round_trips: bool,
 }
 
 impl Histogram {
@@ -50,6 +48,12 @@ impl Histogram {
             let unreadable = || wrong(format!("found `{text}`, expected a line such as {EXAMPLE}"));
             let Sample { name, labels, le, value } = Sample::parse(text).ok_or_else(unreadable)?;
             let (metric, part) = name.rsplit_once('_').ok_or_else(unreadable)?;
+            // The sum may be `NaN`, and Micrometer adds a gauge with the recent maximum. Neither is used.
+            if ["sum", "created", "max"].contains(&part) {
+                continue;
+            } else if !value.is_finite() || value < 0.0 {
+                return Err(unreadable());
+            }
 
             let first = series.get_or_insert_with(|| (metric, labels.clone()));
             if (first.0, &first.1) != (metric, &labels) {
@@ -60,7 +64,6 @@ impl Histogram {
             match (part, le.and_then(|le| le.parse::<f64>().ok()).filter(|le| *le >= 0.0)) {
                 ("bucket", Some(le)) => buckets.push(Bucket { line, le, count: value }),
                 ("count", _) => total = Some(value),
-                ("sum" | "created", _) => {}
                 _ => return Err(unreadable()),
             }
         }
@@ -69,10 +72,15 @@ impl Histogram {
         check_counts(&buckets, total)?;
 
         let metric = series.map_or("", |(metric, _)| metric);
-        let has_round_trips = metric.replace('_', "").contains("roundtrip") || metric.split('_').any(|it| it == "rtt");
-        let scale = nanos_in_unit(metric)? / if has_round_trips { 2.0 } else { 1.0 };
+        if metric.replace('_', "").contains("roundtrip") || metric.split('_').any(|it| it == "rtt") {
+            return Err(format!(
+                "`{metric}` has round trips, but each direction draws its own delay, so halves would lose the tail: \
+                 expected one-way delays, or a table in `network.rtt`"
+            ));
+        }
+        let scale = nanos_in_unit(metric)?;
         buckets.iter_mut().for_each(|bucket| bucket.le *= scale);
-        Ok(Histogram { buckets, has_round_trips })
+        Ok(Histogram { buckets })
     }
 
     /// Says how many observations lie beyond the highest bound, if any do.
@@ -137,11 +145,12 @@ impl<'t> Sample<'t> {
             let mut inside = inside.trim_start();
             while !inside.starts_with('}') {
                 let (label, later) = first_label(inside)?;
-                match label.strip_prefix("le=") {
-                    Some(bound) => le = Some(bound.trim_matches('"')),
-                    None => labels.push(label),
+                let (key, value) = label.split_once('=')?;
+                match key.trim() {
+                    "le" => le = Some(value.trim().trim_matches('"')),
+                    key => labels.push(format!("{key}={}", value.trim())),
                 }
-                inside = later.trim_start_matches([',', ' ']);
+                inside = later.trim_start_matches([',', ' ', '\t']);
             }
             rest = &inside[1..];
         }
@@ -152,13 +161,13 @@ impl<'t> Sample<'t> {
             .map(|word| word.parse().ok())
             .collect::<Option<_>>()?;
         let ([value] | [value, _]) = numbers[..] else { return None };
-        (value.is_finite() && value >= 0.0).then_some(Sample { name, labels, le, value })
+        Some(Sample { name, labels, le, value })
     }
 }
 
 /// Splits a text after its first label. The value may have commas and escaped quotes.
 fn first_label(text: &str) -> Option<(&str, &str)> {
-    let start = text.find("=\"")? + 2;
+    let start = text.find('"')? + 1;
     let mut is_escaped = false;
     let is_end = |letter: char| {
         let is_end = letter == '"' && !is_escaped;

@@ -1,7 +1,8 @@
 //! Gives the keys and names that depend on the protocol their usual spelling. Unknown ones stay for their errors.
 
+use crate::load::problem_of_stray;
 use crate::names::Vocabulary;
-use crate::prepared::roles_in;
+use crate::prepared::{checked_config, roles_in};
 use crate::protocol::ProtocolType;
 use crate::syntax::Object;
 use crate::syntax::aliases::{CONFIG_KEYS, move_units};
@@ -16,7 +17,7 @@ use splitbrain_engine::faults::declared::Fault;
 /// Returns whether the configuration of a protocol has a key.
 pub(super) fn has_key(protocol: &ProtocolType, key: &str) -> bool {
     let error = catch_panic(|| protocol.read_config(&json!({ key: null })).err()).ok().flatten();
-    error.is_none_or(|error| Problem::from_serde("", error.inner()).0.kind != ProblemKind::UnknownKey(key.to_owned()))
+    error.is_none_or(|error| error.0.kind != ProblemKind::UnknownKey(key.to_owned()))
 }
 
 /// Returns the protocol's own name for a key.
@@ -42,21 +43,24 @@ pub(super) fn adopt_strays(scenario: &mut Scenario, protocol: &ProtocolType) {
     for (key, value) in std::mem::take(&mut scenario.unresolved.strays) {
         let file = &mut scenario.file;
         if key == "participants" {
-            let roles = roles_in(protocol, file);
+            let roles = roles_in(protocol, file, checked_config(protocol, file, &mut Vec::new()).as_deref());
             let count = roles.iter().find(|role| role.name == key).and_then(|role| Some(role.nodes.as_ref()?.len()));
             if value != json!(count) {
                 let why = format!("`{}` has no coordinator with {value} participants: expected `nodes`", file.protocol);
                 scenario.problems.push(Problem::at(key, why));
             }
+        } else if ["timeout", "backoff"].contains(&key.as_str()) {
+            scenario.problems.extend(problem_of_stray(&key, has_key(protocol, &key)));
         } else if own_key(protocol, &key).is_some() && !file.config.contains_key(&key) {
             // Until now, the clients had this key.
             if key == "keys" && !scenario.unresolved.workload.as_ref().is_some_and(|written| written.contains(&key)) {
                 file.workload.keys = WorkloadConfig::default().keys;
             }
-            scenario.problems.retain(|problem| problem.key != key || problem.at.is_some());
             file.config.insert(key, value);
         } else if let Some(written) = scenario.unresolved.workload.as_mut().filter(|_| key == "keys") {
             written.insert(key);
+        } else {
+            scenario.problems.extend(problem_of_stray(&key, false));
         }
     }
 }
@@ -81,7 +85,7 @@ pub(crate) fn roles_apart(key: &str, file: &ScenarioFile, protocol: &ProtocolTyp
     Some(format!(r#"by default each node has every role; for separate nodes, write "roles": {roles}"#))
 }
 
-fn respell(name: &mut String, allowed: &[&str]) {
+pub(super) fn respell(name: &mut String, allowed: &[&str]) {
     if let Some(right) = meant(name, allowed).filter(|right| right != name) {
         right.clone_into(name);
     }
@@ -106,8 +110,6 @@ pub(crate) fn respell_names(file: &mut ScenarioFile, protocol: &ProtocolType) {
     for pattern in reaches.iter_mut().chain(at_most) {
         respell(&mut pattern.fact, &facts);
     }
-
-    file.faults.iter_mut().for_each(|fault| respell_facts(fault, protocol.family));
 
     let bugs: Vec<&str> = protocol.bugs.iter().map(|bug| bug.name).collect();
     for bug in file.config.get_mut("bugs").and_then(Value::as_array_mut).into_iter().flatten() {

@@ -1,33 +1,32 @@
 //! Reads a fault in a cluster: replaces the names of zones and roles by their nodes, and refuses what could mean two
 //! things there.
 
-use crate::load::{hints, lists_for_objects, read, section};
-use crate::protocol::ProtocolType;
-use crate::syntax::fault::{Refusal, SHAPES, Statement, TRIGGERS, advice};
-use crate::syntax::{Object, items};
-use crate::{Problem, ProblemKind, ScenarioFile};
+use crate::load::{read, section};
+use crate::protocol::{Configured, ProtocolType};
+use crate::syntax::fault::examples::Vocabulary;
+use crate::syntax::fault::{Refusal, SHAPES, Statement, TRIGGERS, is_time};
+use crate::syntax::{Object, items, json_of, rename};
+use crate::{Problem, ProblemKind, ScenarioFile, Sentence};
 use serde_json::{Value, json};
-use splitbrain_core::node::{Harness, Nanos, NodeId, NodeRole, Span};
+use splitbrain_core::node::{NodeId, NodeRole, Span};
+use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::names::meant;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_core::spec::story::some_of;
-use splitbrain_engine::faults::declared::{Fault, Kind, Party, Target, Unsynced};
-use std::cell::Cell;
-
-/// The number of errors that get a working line. Each line takes several attempts.
-const ADVICE_MAX: u32 = 100;
+use splitbrain_engine::cluster::panics::catch_panic;
+use splitbrain_engine::faults::declared::{Crash, Fault, Kind, Length, Party, Target, Unsynced};
 
 /// What is known about the cluster.
 pub(crate) struct Cluster<'c> {
     /// Its zones and roles.
     names: &'c [NodeRole],
-    /// `None` until the protocol is known.
+    /// `None` for a caller that has no protocol.
     protocol: Option<Known<'c>>,
-    advice_left: Cell<u32>,
 }
 
 struct Known<'c> {
     family: Outline,
+    kinds: Vec<&'static str>,
     file: &'c ScenarioFile,
     /// The node that always leads. It has no peers whose facts could be taken for its own.
     appointed: Option<NodeId>,
@@ -35,124 +34,136 @@ struct Known<'c> {
     has_files: bool,
 }
 
-/// The faults before one that is not alone in its list.
-#[derive(Clone, Copy)]
-pub(crate) struct Neighbours {
-    /// The time of the fault before it, if that has a fixed one.
-    previous: Option<Nanos>,
-    is_first: bool,
-}
-
-impl Neighbours {
-    pub fn after(earlier: &[Fault]) -> Self {
-        Neighbours { previous: earlier.last().and_then(|last| Some(last.timing.at?.max)), is_first: earlier.is_empty() }
-    }
-}
-
 #[derive(Default)]
 pub(crate) struct ReadFault {
     pub fault: Option<Fault>,
+    /// Whether it is a sentence or a flat object.
+    pub is_short: bool,
     pub problems: Vec<Problem>,
     /// Says which of two readings runs.
     pub remarks: Vec<Problem>,
-    /// Whether the protocol can change the result.
-    pub needs_protocol: bool,
+}
+
+impl Sentence {
+    /// Returns the fault in a cluster that has these roles and zones.
+    ///
+    /// # Errors
+    /// If the words are no fault.
+    pub fn to_fault(&self, roles: &[NodeRole]) -> Result<Fault, String> {
+        let ReadFault { fault, problems, .. } = Cluster::with_names(roles).read("", &self.to_string().into(), None);
+        fault.ok_or_else(|| problems[0].message.split(QUOTE).next().unwrap_or_default().to_owned())
+    }
 }
 
 impl<'c> Cluster<'c> {
     pub fn with_names(names: &'c [NodeRole]) -> Self {
-        Cluster { names, protocol: None, advice_left: ADVICE_MAX.into() }
+        Cluster { names, protocol: None }
     }
 
     pub fn of_protocol(
         names: &'c [NodeRole],
         protocol: &ProtocolType,
-        harness: &Harness,
+        config: Option<&dyn Configured>,
         file: &'c ScenarioFile,
     ) -> Self {
-        let family = protocol.family.with_leaders(harness.leaders.as_ref());
-        let appointed = harness.leaders.as_ref().and_then(|leaders| leaders.first);
-        let known = Known { family, file, appointed, has_files: protocol.kind().has_files };
-        Cluster { protocol: Some(known), ..Cluster::with_names(names) }
+        let leaders = config.and_then(|config| catch_panic(|| config.harness(file.nodes)).ok()?.leaders);
+        let (family, appointed) = (protocol.family.with_leaders(leaders.as_ref()), leaders.and_then(|it| it.first));
+        let kinds = config.map(Configured::message_kinds).unwrap_or_default();
+        Cluster {
+            names,
+            protocol: Some(Known { family, kinds, file, appointed, has_files: protocol.kind().has_files }),
+        }
+    }
+
+    /// Reads the fault at `key`. `earlier` has the faults before it, unless it is alone in its list.
+    pub fn read(&self, key: &str, written: &Value, earlier: Option<&[Fault]>) -> ReadFault {
+        let mut read = ReadFault::default();
+        let (understood, waits_for_fact, refusal) = match Statement::read(written, self.names) {
+            Ok(statement) => {
+                let waits = ["when", "whenever", "after"].iter().any(|key| statement.keys.contains_key(*key));
+                (statement.understood.clone(), waits, self.convert(key, statement, earlier, &mut read).err())
+            }
+            Err(refusal) => (refusal.understood.clone(), false, Some(refusal)),
+        };
+
+        if let Some(Refusal { why, readings, .. }) = refusal {
+            // People paste what they see. If one reading does not work, the others would hide that there is a choice.
+            if !readings.is_empty() && readings.iter().all(|reading| self.accepts(reading)) {
+                let text =
+                    |line: &Value| format!("`{}`", line.as_str().map_or_else(|| line.to_string(), str::to_owned));
+                let lines = Vec::from_iter(readings.iter().map(text)).join(" or ");
+                return ReadFault { problems: vec![Problem::at(key, format!("{why}; write {lines}"))], ..read };
+            }
+            read.problems = vec![Problem::at(key, why)];
+        }
+        if let Some(last) = read.problems.last_mut() {
+            let vocabulary = self.protocol.as_ref().map(|it| Vocabulary { family: Some(&it.family), kinds: &it.kinds });
+            last.message += &vocabulary.unwrap_or_default().help(&understood, waits_for_fact);
+        }
+        read
     }
 
     /// Returns whether a fault is valid here.
     fn accepts(&self, written: &Value) -> bool {
-        let mut read = ReadFault::default();
-        let Ok(Some(mut fault)) = self.read("", written, None, &mut read) else { return false };
-        let Some(Known { family, file, .. }) = &self.protocol else { return read.problems.is_empty() };
-
-        super::config::respell_facts(&mut fault, family);
-        let nodes = file.nodes.max(super::members::nodes_needed(&fault));
-        read.problems.is_empty() && fault.check_in(family, nodes, file.run.length).is_ok()
+        let (mut read, statement) = (ReadFault::default(), Statement::read(written, self.names));
+        let is_read = statement.is_ok_and(|statement| self.convert("", statement, None, &mut read).is_ok());
+        let Some(mut fault) = read.fault.filter(|_| is_read && read.problems.is_empty()) else { return false };
+        self.protocol.as_ref().is_none_or(|Known { family, file, .. }| {
+            super::config::respell_facts(&mut fault, family);
+            fault.check_in(family, file.nodes.max(super::members::nodes_needed(&fault)), file.run.length).is_ok()
+        })
     }
 
-    /// Adds the lines that work to an error in a fault. A hint at a slip stays last, because it becomes a label.
-    pub fn advise(&self, Problem { message, .. }: &mut Problem, written: &Value, readings: &[Value]) {
-        if self.advice_left.replace(self.advice_left.get().saturating_sub(1)) > 0 {
-            let nodes = self.protocol.as_ref().map_or(0, |known| known.file.nodes);
-            let lines = advice::lines(written, readings, self.names, nodes, &|fault| self.accepts(fault));
-            message.insert_str(message.find("; did you mean ").unwrap_or(message.len()), &lines);
-        }
-    }
-
-    fn read(
+    fn convert(
         &self,
         key: &str,
-        written: &Value,
-        neighbours: Option<Neighbours>,
+        mut statement: Statement,
+        earlier: Option<&[Fault]>,
         read: &mut ReadFault,
-    ) -> Result<Option<Fault>, Refusal> {
-        let mut statement = Statement::read(written, self.names)?;
-        let (word, is_nested) = (statement.kind.word, statement.is_nested);
+    ) -> Result<(), Refusal> {
         let delay = statement.bare_delay().filter(|_| !statement.keys.contains_key("every")).cloned();
         statement.expand();
+        let Statement { kind, mut keys, is_nested, is_between, .. } = statement;
+        read.is_short = !is_nested;
 
-        let mut keys = statement.keys;
-        if !is_nested && word != "failpoint" && !TRIGGERS.iter().any(|key| keys.contains_key(*key)) {
-            return Err(Fault::NO_TRIGGER.into());
-        }
         self.replace_names(&mut keys, is_nested)?;
-        read.needs_protocol |= self.choose_lost_changes(word, &mut keys);
-        let (at, says_whose_fact) = (keys.get("at").cloned(), keys.contains_key("by"));
+        check_keys(kind.word, &keys)?;
+        self.choose_lost_changes(kind.word, &mut keys);
+        let has_list_of_times = keys.get("at").is_some_and(|at| !at.as_str().is_some_and(|text| text.contains("..")));
+        let says_whose_fact = is_nested || keys.contains_key("by");
 
-        let nested = json!({ word: keys });
-        let fault: Option<Fault> = section(key, nested.clone(), &mut read.problems);
-        hints::complete(key, &nested, &mut read.problems);
         // If anything except unknown keys was removed from a fault, the rest is not what the user meant.
+        let fault: Option<Fault> = section(key, json!({ kind.word: keys }), &mut read.problems);
         let is_whole = read.problems.iter().all(|problem| matches!(problem.kind, ProblemKind::UnknownKey(_)));
-        let Some(fault) = fault.filter(|_| is_whole) else { return Ok(None) };
-        if keys.values().any(|value| value.is_object() || value.is_array()) {
-            lists_for_objects(&nested, &json!(fault), &mut key.to_owned(), &mut read.problems);
-        }
+        let Some(fault) = fault.filter(|_| is_whole) else { return Ok(()) };
 
-        let mut remark = |text: String| read.remarks.push(Problem::at(key, text));
-        if let Some((delay, neighbours)) = delay.zip(neighbours) {
-            check_delay(&fault, &delay, neighbours)?.into_iter().for_each(&mut remark);
+        let mut remarks = Vec::from_iter(check_length(&fault, is_between)?);
+        if let Some((delay, earlier)) = delay.zip(earlier) {
+            remarks.extend(check_delay(&fault, &delay, earlier)?);
         }
         // Two times could also be the start and the end, or two starts.
-        if let Some(Span { min, max }) = fault.timing.at.filter(|at| at.min < at.max && !is_nested)
-            && !at.is_some_and(|at| at.as_str().is_some_and(|text| text.contains("..")))
+        if let Some(Span { min, max }) = fault.timing.at.filter(|at| at.min < at.max && !is_nested && has_list_of_times)
         {
-            remark(format!(
+            remarks.push(format!(
                 "begins at a random time, like `at {min}..{max}`; for a period, write `from {min} to {max}`"
             ));
         }
-        if !is_nested
-            && !says_whose_fact
-            && let Some(node) = node_that_waits(&fault)
+        if let Some(node) = node_that_waits(&fault).filter(|_| !says_whose_fact)
+            && self.protocol.as_ref().is_some_and(|known| known.appointed != Some(node))
         {
-            read.needs_protocol = true;
-            if self.protocol.as_ref().is_some_and(|known| known.appointed != Some(node)) {
-                return Err(whose_fact(fault, node));
-            }
+            let mut own = fault.clone();
+            own.timing.by = Some(Target::Node(node));
+            let why = format!("the fact could be one of {node}, or of any node");
+            return Err(Refusal::with_readings(why, [&own, &fault].map(line_of)));
         }
-        Ok(Some(fault))
+        read.remarks.extend(remarks.into_iter().map(|text| Problem::at(key, text)));
+        read.fault = Some(fault);
+        Ok(())
     }
 
     /// By default, files keep a random part of their unsynced changes. Only the text tells that default from a written
-    /// `"unsynced": "lost"`, which therefore becomes the `choice` that keeps nothing. Returns whether it is written.
-    fn choose_lost_changes(&self, kind: &str, keys: &mut Object) -> bool {
+    /// `"unsynced": "lost"`, which therefore becomes the `choice` that keeps nothing.
+    fn choose_lost_changes(&self, kind: &str, keys: &mut Object) {
         let is_lost = kind == "crash" && keys.get("unsynced").and_then(|fate| read(fate).ok()) == Some(Unsynced::Lost);
         if is_lost && self.protocol.as_ref().is_some_and(|known| known.has_files) {
             match keys.entry("choice").or_insert(Value::Null) {
@@ -162,7 +173,6 @@ impl<'c> Cluster<'c> {
                 _ => keys["unsynced"] = json!(Unsynced::Any),
             }
         }
-        is_lost
     }
 
     fn replace_names(&self, keys: &mut Object, is_nested: bool) -> Result<(), Refusal> {
@@ -187,10 +197,10 @@ impl<'c> Cluster<'c> {
         }
 
         for written in parties {
-            self.replace(written, is_nested)?;
+            self.replace(written)?;
         }
         for written in targets {
-            self.replace(written, is_nested)?;
+            self.replace(written)?;
             let names = written.as_array().filter(|_| !is_nested).into_iter().flatten();
             if let Some(word) = names.filter_map(Value::as_str).find(|name| read::<NodeId>(&json!(name)).is_err()) {
                 return Err(format!(
@@ -199,16 +209,19 @@ impl<'c> Cluster<'c> {
                 .into());
             }
         }
+        if keys.get("peer").is_some_and(Value::is_array) {
+            rename(keys, "peer", "peers");
+        }
         Ok(())
     }
 
-    /// Replaces a name, or each name in a list. In the nested form, an unknown name stays for the error of its key.
-    fn replace(&self, written: &mut Value, is_nested: bool) -> Result<(), Refusal> {
+    /// Replaces a name, or each name in a list.
+    fn replace(&self, written: &mut Value) -> Result<(), Refusal> {
         let names = if let Value::Array(names) = written { std::mem::take(names) } else { vec![written.take()] };
         let mut all = Vec::new();
         for name in names {
             // A zone called `leader` must not change what older files mean.
-            let Some(text) = name.as_str().filter(|_| serde_json::from_value::<Party>(name.clone()).is_err()) else {
+            let Some(text) = name.as_str().filter(|_| read::<Party>(&name).is_err()) else {
                 all.push(name);
                 continue;
             };
@@ -218,53 +231,64 @@ impl<'c> Cluster<'c> {
                 Some(NodeRole { nodes: Some(nodes), .. }) => all.extend(nodes.iter().map(|node| json!(node))),
                 Some(NodeRole { follows, .. }) => all.push(json!(if *follows { "follower" } else { "leader" })),
                 None if text == "rest" => all.push(json!("others")),
-                None if is_nested => all.push(name),
                 None => {
-                    let words = Vec::from_iter(Target::words().map(|(word, _)| format!("`{word}`"))).join(", ");
-                    return Err(format!(
-                        "unknown name `{text}`, expected a node such as `n3`, {words}{}",
-                        self.other_names()
-                    )
-                    .into());
+                    let words = Problem::listed(&Vec::from_iter(Target::words().map(|(word, _)| word)));
+                    let others = some_of(self.names.iter().map(|role| format!("`{}`", role.name)));
+                    let others =
+                        if self.names.is_empty() { others } else { format!("; this cluster also has {others}") };
+                    return Err(format!("unknown name `{text}`, expected a node such as `n3`, {words}{others}").into());
                 }
             }
         }
         *written = if all.len() == 1 && !written.is_array() { all.remove(0) } else { Value::Array(all) };
         Ok(())
     }
-
-    fn other_names(&self) -> String {
-        let names = some_of(self.names.iter().map(|role| format!("`{}`", role.name)));
-        if self.names.is_empty() { names } else { format!("; this cluster also has {names}") }
-    }
 }
 
-/// Reads the fault at `key`.
-pub(crate) fn read_fault(key: &str, written: &Value, neighbours: Option<Neighbours>, cluster: &Cluster) -> ReadFault {
-    let mut read = ReadFault::default();
-    match cluster.read(key, written, neighbours, &mut read) {
-        Ok(fault) => read.fault = fault,
-        Err(Refusal { why, readings }) => {
-            read.problems = vec![Problem::at(key, why)];
-            cluster.advise(&mut read.problems[0], written, &readings);
-        }
-    }
-
-    let is_about_name = |problem: &&mut Problem| {
-        problem.message.contains("` is not a ") || problem.message.contains("` is neither a node")
+/// Finds the mistakes about which the reader of the keys would say too little.
+fn check_keys(kind: &str, keys: &Object) -> Result<(), Refusal> {
+    let mut times = ["at", "until"].into_iter().filter_map(|key| Some((key, keys.get(key)?.as_str()?)));
+    let why = if let Some((key, text)) = times.find(|(_, text)| text.contains(' ') && !is_time(&json!(text))) {
+        format!("found `{key} {text}`, expected one time such as `3s`, or a range: `2s..4s`")
+    } else if keys.contains_key("until") && kind == "failpoint" {
+        "a failpoint stays armed until it strikes, and `for` counts from then: expected no `until`".to_owned()
+    } else if keys.contains_key("until") {
+        "`until` needs an earlier time in `at`, and no `for`, `every` or `whenever`: expected a duration in `for`"
+            .to_owned()
+    } else if kind != "failpoint" && !TRIGGERS.iter().any(|key| keys.contains_key(*key)) {
+        Fault::NO_TRIGGER.to_owned()
+    } else {
+        return Ok(());
     };
-    read.problems.iter_mut().filter(is_about_name).for_each(|problem| problem.message += &cluster.other_names());
-
-    if let Some(first) = read.problems.first_mut().filter(|first| first.key != key && !is_nested(written)) {
-        cluster.advise(first, written, &[]);
-    }
-    read.needs_protocol |= !read.problems.is_empty();
-    read
+    Err(why.into())
 }
 
-/// The errors of the nested form name its keys, so they need no example.
-pub(crate) fn is_nested(written: &Value) -> bool {
-    written.as_object().is_some_and(|keys| keys.len() == 1 && keys.values().all(Value::is_object))
+/// Checks a fault with a length whose verb names a moment. Returns a remark if one of two readings runs.
+fn check_length(fault: &Fault, is_between: bool) -> Result<Option<String>, Refusal> {
+    let (Some(Length::For(length)), Some(target)) = (fault.timing.length, fault.target) else { return Ok(None) };
+    let is_stop = matches!(fault.kind, Kind::Crash(_) | Kind::Kill(_) | Kind::Stop(_));
+    if let Some(at) = fault.timing.at.filter(|_| is_between && is_stop) {
+        let mut drawn = fault.clone().at(Span::new(at.min, at.min + length.max));
+        drawn.timing.length = None;
+        // Released files name a node and mean the period. With a drawn node, the time may well be drawn too.
+        if !target.named().is_empty() {
+            return Ok(Some(format!(
+                "means `{}`; for a random moment, write `{}`",
+                fault.sentence(),
+                drawn.sentence()
+            )));
+        }
+        return Err(Refusal::with_readings(
+            "`between` could give a period, or a random moment",
+            [fault, &drawn].map(line_of),
+        ));
+    }
+    if matches!(&fault.kind, Kind::Restart(restart) if !restart.only_down) && !is_between {
+        let mut crash = fault.clone();
+        crash.kind = Kind::Crash(Crash::new());
+        return Err(Refusal::with_readings("a restart takes no time, but a crash ends with one", [line_of(&crash)]));
+    }
+    Ok(None)
 }
 
 /// Returns the zones of a document.
@@ -282,19 +306,14 @@ fn as_group(group: &mut Value) -> &mut Value {
 }
 
 /// Checks a fault with `after 3s`, which counts from the start of the run, although it could count from another fault.
-fn check_delay(
-    fault: &Fault,
-    delay: &Value,
-    Neighbours { previous, is_first }: Neighbours,
-) -> Result<Option<String>, Refusal> {
+fn check_delay(fault: &Fault, delay: &Value, earlier: &[Fault]) -> Result<Option<String>, Refusal> {
     let (at, delay) = (fault.timing.at.unwrap_or_default(), delay.as_str().unwrap_or_default());
-    if fault.kind.is_repair() && !(is_first && matches!(fault.kind, Kind::Join(_)))
-        || previous.is_some_and(|other| at.min <= other)
-    {
-        let refusal =
-            Refusal::from(format!("`after {delay}` could count from another fault, or from the start of the run"));
+    let (previous, is_first) = (earlier.last().and_then(|last| Some(last.timing.at?.max)), earlier.is_empty());
+    let needs_other = fault.kind.is_repair() && !(is_first && matches!(fault.kind, Kind::Join(_)));
+    if needs_other || previous.is_some_and(|other| at.min <= other) {
+        let why = format!("`after {delay}` could count from another fault, or from the start of the run");
         let later = previous.map(|other| fault.clone().at(Span::new(other + at.min, other + at.max)));
-        return Err(later.iter().chain([fault]).fold(refusal, |refusal, reading| refusal.or(line_of(reading))));
+        return Err(Refusal::with_readings(why, later.iter().flat_map(|later| [later, fault]).map(line_of)));
     }
     Ok((!is_first).then(|| format!("counts `after {delay}` from the start of the run, like `at {delay}`")))
 }
@@ -311,18 +330,8 @@ fn node_that_waits(fault: &Fault) -> Option<NodeId> {
     }
 }
 
-fn whose_fact(fault: Fault, node: NodeId) -> Refusal {
-    let (mut own, mut first) = (fault.clone(), fault.clone());
-    own.timing.by = Some(Target::Node(node));
-    first.target = first.target.and(Some(Target::Emitter));
-
-    let refusal = Refusal::from(format!("the fact could be one of {node}, or of any node"));
-    let readings = [&own, &fault].into_iter().chain(fault.target.map(|_| &first));
-    readings.fold(refusal, |refusal, reading| refusal.or(line_of(reading)))
-}
-
 /// Returns a fault as an item of the list.
-pub(super) fn line_of(fault: &Fault) -> Value {
+fn line_of(fault: &Fault) -> Value {
     let line = fault.sentence();
-    if line.starts_with('{') { crate::json_of(&line).unwrap_or_default() } else { line.into() }
+    if line.starts_with('{') { json_of(&line).unwrap_or_default() } else { line.into() }
 }

@@ -1,41 +1,65 @@
-//! Checks that each fault fits its cluster, and shows a line that does.
+//! Checks that the faults and the overrides of a scenario fit its cluster.
 
-use super::faults::{Cluster, line_of};
-use crate::protocol::ProtocolType;
-use crate::{Problem, Scenario};
-use splitbrain_core::node::Harness;
-use splitbrain_core::spec::names::nearest;
+use super::config::respell;
+use crate::protocol::Configured;
+use crate::syntax::aliases::second_meaning;
+use crate::syntax::fault::examples::Vocabulary;
+use crate::{Problem, Scenario, ScenarioFile, value_of_text};
+use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::outline::Outline;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::Kind;
 
+/// `kinds` are the kinds of messages, or none if only a run shows them.
 pub(crate) fn check_faults(
-    scenario: &Scenario,
-    protocol: &ProtocolType,
-    harness: &Harness,
+    Scenario { file, written_faults, .. }: &Scenario,
+    members: u32,
     family: &Outline,
+    kinds: &[&'static str],
     found: &mut Vec<Problem>,
 ) {
-    let file = &scenario.file;
-    let cluster = Cluster::of_protocol(&[], protocol, harness, file);
-
-    for (place, fault) in file.faults.iter().enumerate() {
-        let Err((key, why)) = fault.check_in(family, file.nodes - harness.helpers, file.run.length) else { continue };
-        let mut problem = Problem::at(format!("faults[{place}].{key}"), why);
-
-        if let Some(corrected) = with_nearest_fact(fault, family) {
-            problem.message += &format!(" Then write `{}`", corrected.sentence());
-        } else if scenario.unresolved.short_faults.contains(&place) {
-            cluster.advise(&mut problem, &line_of(fault), &[]);
+    let check_kinds = |key: &str, names: &[String], found: &mut Vec<Problem>| {
+        let is_group = |part: &str| part.strip_prefix('g').is_some_and(|number| number.parse::<u32>().is_ok());
+        let is_known = |part: &str| kinds.is_empty() || kinds.contains(&part) || family.has_groups && is_group(part);
+        for (index, name) in names.iter().enumerate() {
+            if let Some(part) = name.split(':').find(|part| !is_known(part)) {
+                found.push(Problem::at(format!("{key}[{index}]"), unknown("kind of message", part, kinds)));
+            }
         }
-        found.push(problem);
+    };
+    check_kinds("network.second_connection", &file.network.second_connection, found);
+
+    for (index, fault) in file.faults.iter().enumerate() {
+        if let Kind::Degrade(degrade) = &fault.kind {
+            check_kinds(&format!("faults[{index}].degrade.messages"), &degrade.messages, found);
+        }
+        if let Err((key, mut why)) = fault.check_in(family, members, file.run.length) {
+            if written_faults.get(index).is_some_and(|written| written.is_short) {
+                let understood = fault.sentence_without_times().unwrap_or_else(|| fault.headline());
+                why += &Vocabulary { family: Some(family), kinds }.help(&understood, false);
+            }
+            found.push(Problem::at(format!("faults[{index}].{key}"), why));
+        }
     }
 }
 
-/// Returns the fault with the fact that its trigger may mean, if the trigger names none.
-fn with_nearest_fact(fault: &Fault, family: &Outline) -> Option<Fault> {
-    let mut fault = fault.clone();
-    let pattern = fault.timing.when.as_mut().or(fault.timing.whenever.as_mut())?;
-    let names: Vec<&str> = family.facts.iter().map(|fact| fact.name).collect();
-    pattern.fact = nearest(&pattern.fact, &names).filter(|name| *name != pattern.fact)?.to_owned();
-    Some(fault)
+/// Gives the kinds of messages their usual spelling.
+pub(crate) fn respell_kinds(file: &mut ScenarioFile, config: Option<&dyn Configured>) {
+    let mut names = Vec::from_iter(&mut file.network.second_connection);
+    for fault in &mut file.faults {
+        if let Kind::Degrade(degrade) = &mut fault.kind {
+            names.extend(&mut degrade.messages);
+        }
+    }
+    for name in names {
+        respell(name, &config.map(Configured::message_kinds).unwrap_or_default());
+    }
+}
+
+/// Refuses the overrides whose short name is also a key of the protocol.
+pub(crate) fn check_short_names(scenario: &Scenario, config: &dyn Configured) -> Vec<Problem> {
+    let config = std::cell::LazyCell::new(|| config.to_json().unwrap_or_default());
+    let changes = scenario.overrides.iter().filter_map(|change| change.split_once('='));
+    let short = changes.filter(|(path, _)| !path.contains('.') && !ScenarioFile::KEYS.contains(path));
+    let wrong = short.filter_map(|(path, text)| second_meaning(path.trim(), &value_of_text(path, text), &config));
+    wrong.map(|why| Problem::at("--set", why)).collect()
 }

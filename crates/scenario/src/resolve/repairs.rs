@@ -1,8 +1,9 @@
 //! Finds the faults that cannot do what their words suggest, because of what else the scenario has.
 
 use crate::{Problem, Scenario, ScenarioFile};
-use splitbrain_core::node::SortedSet;
-use splitbrain_engine::faults::declared::{Fault, Kind, Target};
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{Nanos, SortedSet};
+use splitbrain_engine::faults::declared::{Fault, Kind, Partition, Shape, Target};
 use splitbrain_engine::network::model::NetworkModel;
 
 /// Returns the verb of the repair that ends a fault.
@@ -22,18 +23,6 @@ fn lists_all(file: &ScenarioFile) -> bool {
         && !file.faults.iter().any(|it| matches!(it.kind, Kind::Failpoint(_)))
 }
 
-/// Returns the line that ends the first fault without an end, at the time of a repair.
-fn fitting_repair(file: &ScenarioFile, repair: &Fault) -> Option<String> {
-    let at = repair.timing.at?.min;
-    let open = file.faults.iter().find(|fault| fault.timing.length.is_none() && !fault.kind.is_repair())?;
-    let line = match (verb_that_ends(open), open.target) {
-        (Some(verb), Some(target)) => format!("{verb} {} at {at}", target.to_string().replace(", ", ",")),
-        (Some(verb), None) => format!("{verb} at {at}"),
-        (None, _) => open.clone().lasting(at.saturating_sub(open.timing.at?.min)).sentence(),
-    };
-    Some(format!("; to end `{}`, write `{line}`", open.sentence()))
-}
-
 /// Refuses `n1 recovers` if nothing can stop n1.
 pub(super) fn useless_recovery(file: &ScenarioFile) -> Option<Problem> {
     let is_recovery = |fault: &Fault| matches!(&fault.kind, Kind::Restart(restart) if restart.only_down);
@@ -50,37 +39,57 @@ pub(super) fn useless_recovery(file: &ScenarioFile) -> Option<Problem> {
         nodes => !stops_any && !nodes.iter().any(|node| named.contains(&node)),
     };
     let (place, fault) = file.faults.iter().enumerate().find(|(_, fault)| is_recovery(fault) && is_useless(fault))?;
-    let reboot = || format!("; to stop and start it, write `{}`", fault.sentence().replacen("recover", "restart", 1));
-    let why = format!("no fault stops {}{}", fault.target?, fitting_repair(file, fault).unwrap_or_else(reboot));
+    let why = format!("no fault stops {}; `restart` stops and starts a node, and `resume` ends a pause", fault.target?);
     Some(Problem::at(format!("faults[{place}]"), why))
 }
 
-/// Returns a remark for the first `heal` and the first `resume` that have nothing to end, and for the first sentence
-/// whose latency is shorter than the usual one.
-pub(crate) fn remarks(Scenario { file, unresolved, .. }: &Scenario, network: &NetworkModel) -> Vec<Problem> {
+/// Returns a remark for the first `heal` and the first `resume` that have nothing to end, for the first sentence whose
+/// latency is shorter than the usual one, and for the first partition that could replace another.
+pub(crate) fn remarks(Scenario { file, written_faults, .. }: &Scenario, network: &NetworkModel) -> Vec<Problem> {
     let mut remarks = Vec::new();
     let mut remark = |place: usize, text: String| remarks.push(Problem::at(format!("faults[{place}]"), text));
 
     for (verb, ends) in [("heal", "faults of links"), ("resume", "pauses")] {
-        let repair = file.faults.iter().enumerate().find(|(_, fault)| fault.kind.word() == verb);
         let has_work = || !lists_all(file) || file.faults.iter().any(|fault| verb_that_ends(fault) == Some(verb));
-        if let Some((place, repair)) = repair.filter(|_| !has_work()) {
-            remark(
-                place,
-                format!(
-                    "has no effect, because `{verb}` ends only {ends}{}",
-                    fitting_repair(file, repair).unwrap_or_default()
-                ),
-            );
+        if let Some(place) = file.faults.iter().position(|fault| fault.kind.word() == verb).filter(|_| !has_work()) {
+            let others = "`restart` ends a crash, and `for` any fault";
+            remark(place, format!("has no effect, because `{verb}` ends only {ends}; {others}"));
         }
     }
 
     let usual = network.models.iter().map(|link| link.latency.median()).min().unwrap_or_default();
-    let latencies = network.changes.iter().take(file.faults.len()).map(|change| Some(change.latency.as_ref()?.max()));
-    let mut of_sentences = latencies.enumerate().filter(|(place, _)| unresolved.short_faults.contains(place));
-    if let Some((place, Some(latency))) = of_sentences.find(|(_, latency)| latency.is_some_and(|it| it < usual)) {
-        let advice = format!("to add it, write `delay messages by {latency}`");
-        remark(place, format!("makes links faster, because it sets their latency to {latency}; {advice}"));
+    let changes = written_faults.iter().zip(&network.changes).filter(|(written, _)| written.is_short);
+    let mut latencies = changes.filter_map(|(written, change)| Some((written.index, change.latency.as_ref()?.max())));
+    if let Some((place, latency)) = latencies.find(|(_, latency)| *latency < usual) {
+        remark(place, format!("makes links faster, because `latency` sets it to {latency}; `delay` adds a time"));
+    }
+
+    if let Some((first, place, at)) = second_partition(&file.faults) {
+        let readings = format!("to replace it, write `heal at {at}` before this line; to keep both, give it a `for`");
+        remark(place, format!("adds to `{}`, which still holds: {readings}", first.sentence()));
     }
     remarks
+}
+
+/// Finds a partition into sides that begins during one without an end. Returns that one, and its own index and time.
+fn second_partition(faults: &[Fault]) -> Option<(&Fault, usize, Nanos)> {
+    let mut timed = Vec::from_iter((0..).zip(faults).filter_map(|(place, it)| Some((it.timing.at?.min, place, it))));
+    timed.compact_sort_by_key(|(at, place, fault)| (*at, !fault.kind.is_repair(), *place));
+
+    let mut open: Option<(Nanos, &Fault)> = None;
+    for (at, place, fault) in timed {
+        match &fault.kind {
+            Kind::Heal(_) => open = None,
+            Kind::Partition(Partition { shape, .. }) => {
+                // `isolate` and `cut` name the links that fail, and say nothing about the others.
+                let names_links = shape.target().is_some() || matches!(shape, Shape::Links(_) | Shape::Routes(_));
+                if let Some((_, first)) = open.filter(|(since, _)| *since < at && !names_links) {
+                    return Some((first, place, at));
+                }
+                open = open.or(fault.timing.length.is_none().then_some((at, fault)));
+            }
+            _ => {}
+        }
+    }
+    None
 }

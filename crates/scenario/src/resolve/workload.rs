@@ -57,7 +57,11 @@ impl Scenario {
 /// Gives a limit such as `availability-at-least` the open load of a chart, unless the scenario has its own clients.
 pub(crate) fn add_open_load(scenario: &mut Scenario, harness: &Harness) {
     let is_needed = crate::limits::metrics(&scenario.file).any(|(_, metric)| metric.is_about_waiting());
-    let has_clients = ["clients", "think", "operations"].iter().any(|key| scenario.states(&format!("workload.{key}")));
+    let (usual, workload) = (WorkloadConfig::default(), &scenario.file.workload);
+    let plain_clients = harness.plain_workload.and_then(|plain| plain.single_clients);
+    let usual_clients = [Some(usual.clients.max(workload.zones.len() as u32)), plain_clients];
+    let has_clients = !usual_clients.contains(&Some(workload.clients))
+        || (workload.think, workload.operations) != (usual.think, usual.operations);
     if is_needed && !has_clients && !scenario.file.workload.is_open() && obstacle(&scenario.file, harness).is_none() {
         let deadline =
             if scenario.states("workload.deadline") { scenario.file.workload.deadline } else { USUAL_DEADLINE };
@@ -69,16 +73,18 @@ pub(crate) fn add_open_load(scenario: &mut Scenario, harness: &Harness) {
 pub(crate) fn choose(scenario: &mut Scenario, plain: Option<PlainWorkload>) {
     let written: Option<&SortedSet<String>> = scenario.unresolved.workload.as_ref();
     let (Some(plain), file) = (plain, &mut scenario.file) else { return };
-    if !file.workload.mix.is_empty() || file.workload.script.is_some() || file.schedule.is_some() {
+    let mix = plain.mix.iter().map(|(name, weight)| ((*name).to_owned(), *weight)).collect();
+    let (usual, workload) = (WorkloadConfig::default(), &file.workload);
+    if !workload.mix.is_empty() && workload.mix != mix || workload.script.is_some() || file.schedule.is_some() {
         return;
     }
-    let mix = plain.mix.iter().map(|(name, weight)| ((*name).to_owned(), *weight)).collect();
 
-    // A program may have changed the workload after it has read the file.
-    let (usual, workload) = (WorkloadConfig::default(), &file.workload);
+    // A program may have changed the workload after it has read the file. A stated default changes nothing.
     let states = |key: &str, differs: bool| differs || written.is_none_or(|keys| keys.contains(&key.to_owned()));
-    let has_own_keys = plain.keys.is_some() && states("keys", workload.keys != usual.keys);
-    if states("mix", false) || has_own_keys || file.is_test() {
+    let has_own_keys =
+        plain.keys.is_some_and(|keys| keys != workload.keys) && states("keys", workload.keys != usual.keys);
+    let asks_for_all = states("mix", false) && workload.mix.is_empty();
+    if written.is_none() || asks_for_all || has_own_keys || file.is_test() {
         // Random joins and leaves would undo those of the faults.
         if file.faults.iter().any(changes_members) {
             file.workload.mix = mix;
@@ -86,7 +92,7 @@ pub(crate) fn choose(scenario: &mut Scenario, plain: Option<PlainWorkload>) {
         return;
     }
 
-    let is_limited = !states("operations", workload.operations != usual.operations) && !states("once", false);
+    let is_limited = workload.operations == usual.operations && !states("once", false);
     let clients = plain.single_clients.filter(|_| !states("clients", workload.clients != usual.clients));
     let before = file.workload.clone();
 
@@ -95,5 +101,5 @@ pub(crate) fn choose(scenario: &mut Scenario, plain: Option<PlainWorkload>) {
     workload.keys = plain.keys.unwrap_or(workload.keys);
     workload.clients = clients.unwrap_or(workload.clients).max(workload.bound).max(workload.zones.len() as u32);
     workload.once |= plain.single_clients.is_some() && is_limited && !workload.is_open();
-    scenario.before_plain = Some(Box::new(before));
+    scenario.before_plain = before.mix.is_empty().then(|| Box::new(before));
 }

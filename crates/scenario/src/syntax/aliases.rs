@@ -195,3 +195,15 @@ pub fn full_path(path: &str) -> String {
     let key = path.split(['.', '[', '+']).next().unwrap_or_default();
     if is_of_protocol(key) && !may_be_slip(key) { format!("config.{path}") } else { path }
 }
+
+/// Says that a short name has two meanings, if the whole `config` of the protocol has such a key with such a value.
+pub fn second_meaning(name: &str, value: &Value, config: &Value) -> Option<String> {
+    let own = config.get(name).filter(|_| !ScenarioFile::KEYS.contains(&name))?;
+    let has_same_type = own.is_null() || std::mem::discriminant(own) == std::mem::discriminant(value);
+    let other = match name {
+        "loss" => "network.loss".to_owned(),
+        "keys" => "workload.keys".to_owned(),
+        _ => Some(full_path(name)).filter(|path| !path.starts_with("config.") && path != name)?,
+    };
+    has_same_type.then(|| format!("`{name}` has two meanings here: expected `config.{name}` or `{other}`"))
+}

@@ -9,8 +9,7 @@
 //! The grammar is closed: a word that matches none of its rules is an error. `sentence` splits a text into these parts,
 //! `verbs` has the rule for the subject of each verb, and `words` the rules for nodes and groups.
 
-pub(crate) mod advice;
-mod clues;
+pub(crate) mod examples;
 mod links;
 mod sentence;
 mod verbs;
@@ -19,13 +18,16 @@ mod words;
 use super::aliases::{FAULT_KEYS, move_units};
 use super::values::{expand_change_of_links, parts_per};
 use super::{Object, move_into, rename};
+use crate::Problem;
 use crate::load::read;
+use sentence::CLAUSES;
 pub use sentence::Sentence;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos, NodeRole, Span};
 use splitbrain_engine::faults::declared::{KINDS, KindInfo};
 pub use verbs::OTHER_VERBS;
 use verbs::Verb;
+use words::Words;
 
 /// The keys whose value is the verb.
 const TAGS: [&str; 5] = ["type", "kind", "fault", "event", "action"];
@@ -40,30 +42,41 @@ const SURVIVORS: [&str; 7] = ["none", "data", "metadata", "all-but-one", "one", 
 #[derive(Debug, Default)]
 pub(crate) struct Refusal {
     pub why: String,
-    /// The faults that the user may mean, if there are several readings. Their missing times are the user's.
+    /// The verb, and the words after it that were read before the mistake.
+    pub understood: String,
+    /// The faults that the user may mean, as items of the list. Each has all that the user wrote, and nothing else.
     pub readings: Vec<Value>,
+    /// The verbs and subjects of further readings, which get the user's keys.
+    heads: Vec<(String, String)>,
 }
 
 impl Refusal {
-    pub fn or(mut self, reading: impl Into<Value>) -> Self {
-        self.readings.push(reading.into());
+    fn or(mut self, verb: &str, subject: String) -> Self {
+        self.heads.push((verb.to_owned(), subject));
         self
+    }
+
+    pub fn with_readings(why: impl Into<String>, readings: impl IntoIterator<Item = Value>) -> Self {
+        Refusal { readings: readings.into_iter().collect(), ..Refusal::from(why) }
     }
 }
 
 impl<T: Into<String>> From<T> for Refusal {
     fn from(why: T) -> Self {
-        Refusal { why: why.into(), readings: Vec::new() }
+        Refusal { why: why.into(), ..Refusal::default() }
     }
 }
 
 /// A fault in any spelling, split into its parts.
+#[derive(Clone)]
 struct Parts {
     /// The verb as it is written, in lower case.
     word: String,
     /// `Null` if the keys say everything.
     subject: Value,
     keys: Object,
+    /// Whether its times are written as `between 1s and 8s`.
+    is_between: bool,
 }
 
 /// A fault with the keys of its kind. Its values are still as written.
@@ -72,63 +85,49 @@ pub(crate) struct Statement {
     pub keys: Object,
     /// Whether it was written in the nested form, with the name of its kind.
     pub is_nested: bool,
+    /// Whether its times are written as `between 1s and 8s`.
+    pub is_between: bool,
+    /// Its verb and its subject.
+    pub understood: String,
 }
 
 impl Statement {
     /// Reads a fault. A word that is one of the `names` of the cluster is never a word of the grammar.
     pub fn read(written: &Value, names: &[NodeRole]) -> Result<Statement, Refusal> {
-        let Parts { word, mut subject, mut keys } = Parts::of(written)?;
-        let verb = Verb::named(&word).ok_or_else(|| verbs::unknown_verb(&word, subject.is_null()))?;
-        let is_nested = subject.is_object() && keys.is_empty() && matches!(verb, Verb::Kind(_));
+        let mut parts = Parts::of(written)?;
+        let verb = Verb::named(&parts.word).ok_or_else(|| verbs::unknown_verb(&parts.word, parts.subject.is_null()))?;
+        let is_nested = parts.subject.is_object() && parts.keys.is_empty() && matches!(verb, Verb::Kind(_));
+        parts.arrange(verb).map_err(|refusal| Refusal { understood: parts.word.clone(), ..refusal })?;
 
-        if let Value::Object(inner) = &mut subject {
-            if let Some(key) = inner.keys().find(|key| keys.contains_key(*key)) {
-                return Err(format!("found `{key}` both inside and outside of the fault, expected it once").into());
-            }
-            keys.append(inner);
-            subject = Value::Null;
-        }
+        let Parts { word, subject, mut keys, is_between } = parts.clone();
+        let mut words = Words::of(&subject, names);
+        let read = verb.read(&word, &subject, &mut words, &mut keys);
+        let understood = format!("{word} {}", words.understood()).trim_end().to_owned();
+        let (kind, own) = read.map_err(|Refusal { why, heads, .. }| {
+            let reading =
+                |(word, subject): (String, String)| Parts { word, subject: subject.into(), ..parts.clone() }.line();
+            Refusal { understood: understood.clone(), ..Refusal::with_readings(why, heads.into_iter().map(reading)) }
+        })?;
 
-        move_units(&mut keys, |_| true);
-        let has_length = |keys: &Object| keys.contains_key("for") || keys.contains_key("until");
-        let has_bare_time = keys.contains_key("time") && keys.contains_key("every");
-        for (others, usual) in FAULT_KEYS {
-            others.iter().for_each(|other| rename(&mut keys, other, usual));
-        }
-
-        // In `{ heal: 6s }`, the time can only be the start. In `{ pause: 2s }`, it could also be the length.
-        let is_time_subject = is_time(&subject) && !keys.contains_key("at") && verb.takes_no_time();
-        if is_time_subject {
-            keys.insert("at".to_owned(), subject.take());
-        }
-        let repeats = TRIGGERS[1..].iter().any(|key| keys.contains_key(*key));
-        let may_be_length = has_bare_time || is_time_subject && (repeats || !verb.is_an_event());
-        if may_be_length && !has_length(&keys) {
-            let time = keys.remove("at").unwrap_or_default();
-            let reading = |more: Value| Parts::tagged(&word, &keys, more);
-            let lasting = if repeats { json!({ "for": time }) } else { json!({ "at": "1s", "for": time }) };
-            let why = format!("{time} could be the length or the start");
-            return Err(Refusal::from(why).or(reading(lasting)).or(reading(json!({ "at": time }))));
-        }
-
-        let (kind, own) = verb.read(&word, &subject, &mut keys, names)?;
         for (key, value) in own {
             if keys.insert(key.clone(), value).is_some() {
-                return Err(format!("found `{key}` both as a key and after the verb, expected it once").into());
+                let why = format!("found `{key}` both as a key and after the verb, expected it once");
+                return Err(Refusal { understood, ..why.into() });
             }
         }
-
         let kind = KINDS.iter().find(|known| known.word == kind).expect("each verb has a kind");
         gather(kind, &mut keys);
-        Ok(Statement { kind, keys, is_nested })
+        Ok(Statement { kind, keys, is_nested, is_between, understood })
     }
 
     /// Returns the fault as an object with the keys of its kind. It stays nested or flat.
     pub fn into_value(self) -> Value {
-        match self.is_nested {
-            true => json!({ self.kind.word: self.keys }),
-            false => Parts::tagged(self.kind.word, &self.keys, json!({})),
+        let Statement { kind, mut keys, is_nested, .. } = self;
+        if is_nested {
+            return json!({ kind.word: keys });
         }
+        keys.insert("type".to_owned(), kind.word.into());
+        keys.into()
     }
 
     /// Returns the time in an `after` that follows no fact.
@@ -154,10 +153,11 @@ impl Statement {
             }
         }
 
-        // For a repeated fault, `until` could also be the end of the repetitions.
+        // For a repeated fault, `until` could also be the end of the repetitions. A failpoint strikes after its `at`.
         let time = |key| read::<Nanos>(keys.get(key)?).ok();
         if let Some((until, at)) = time("until").and_then(|until| Some((until, time("at")?)))
             && at < until
+            && kind.word != "failpoint"
             && ["for", "every", "whenever"].iter().all(|key| !keys.contains_key(*key))
         {
             keys.remove("until");
@@ -185,7 +185,20 @@ impl Statement {
             *shape = json!({ "groups": shape.take() });
         }
         if kind.keys.contains(&"network") {
-            expand_change_of_links(keys);
+            self.add_delay();
+            expand_change_of_links(&mut self.keys);
+        }
+    }
+
+    /// Writes a `delay` as a time that is added to every message.
+    pub fn add_delay(&mut self) {
+        move_into(&mut self.keys, "delay", "network");
+        if let Some(Value::Object(network)) = self.keys.get_mut("network")
+            && !network.contains_key("straggle")
+            && network.get("delay").is_some_and(|delay| read::<Span>(delay).is_ok())
+        {
+            let straggle = json!({ "chance": 1, "for": network.remove("delay") });
+            network.insert("straggle".to_owned(), straggle);
         }
     }
 }
@@ -216,9 +229,16 @@ impl Parts {
     fn of(written: &Value) -> Result<Parts, Refusal> {
         let keys = match written {
             Value::String(text) => {
-                let Sentence { verb, subject, clauses } = Sentence::parse(text)?;
+                let understood = text.split_whitespace().next().unwrap_or_default().to_owned();
+                let sentence = Sentence::parse(text).map_err(|why| Refusal { understood, ..why.into() })?;
+                let Sentence { verb, subject, clauses, openers } = sentence;
                 let subject = if subject.is_empty() { Value::Null } else { subject.into() };
-                return Ok(Parts { word: verb, subject, keys: clauses });
+                return Ok(Parts {
+                    word: verb,
+                    subject,
+                    keys: clauses,
+                    is_between: openers.iter().any(|it| it == "between"),
+                });
             }
             Value::Object(keys) => keys,
             other => return Err(format!("found {other}, expected a sentence or an object").into()),
@@ -227,11 +247,8 @@ impl Parts {
             let others = keys.iter().filter(|(other, _)| *other != key);
             let is_absent = *subject == true || subject == "";
             let subject = if is_absent { Value::Null } else { subject.clone() };
-            Parts {
-                word: word.to_lowercase(),
-                subject,
-                keys: others.map(|(key, it)| (key.clone(), it.clone())).collect(),
-            }
+            let keys = others.map(|(key, it)| (key.clone(), it.clone())).collect();
+            Parts { word: word.to_lowercase(), subject, keys, is_between: false }
         };
 
         // `action` is also a kind, whose value is the name of a command.
@@ -255,32 +272,59 @@ impl Parts {
                 Err(verbs::unknown_verb(keys.keys().find(|key| !is_common(key)).map_or("", String::as_str), false))
             }
             _ if verbs.iter().all(|(_, verb)| matches!(verb, Verb::Link(_))) => Ok(parts("degrade", "", &Value::Null)),
-            _ => Err(one_at_a_time(keys, &Vec::from_iter(verbs.iter().map(|(key, _)| key.as_str())))),
+            _ => {
+                let verbs = Problem::listed(&Vec::from_iter(verbs.iter().map(|(key, _)| key.as_str())));
+                let why = format!("found the verbs {verbs}, expected one in each item; `for` or `until` ends a fault");
+                Err(why.into())
+            }
         }
     }
 
-    /// Returns a flat fault with these keys and some `more`.
-    fn tagged(verb: &str, keys: &Object, mut more: Value) -> Value {
-        more["type"] = json!(verb);
-        keys.iter().for_each(|(key, value)| more[key] = value.clone());
-        more
-    }
-}
+    /// Gives the keys their usual names, and moves what is no subject to them, or from them.
+    fn arrange(&mut self, verb: Verb) -> Result<(), Refusal> {
+        let Parts { subject, keys, .. } = self;
+        if let Value::Object(inner) = subject {
+            if let Some(key) = inner.keys().find(|key| keys.contains_key(*key)) {
+                return Err(format!("found `{key}` both inside and outside of the fault, expected it once").into());
+            }
+            keys.append(inner);
+            *subject = Value::Null;
+        }
 
-/// Says how to write an object that has several verbs.
-fn one_at_a_time(keys: &Object, verbs: &[&str]) -> Refusal {
-    let without = |left_out: &dyn Fn(&str) -> bool| {
-        Object::from_iter(keys.iter().filter(|(key, _)| !left_out(key)).map(|(key, it)| (key.clone(), it.clone())))
-    };
-    if let Some(end) = verbs.iter().find(|verb| is_time(&keys[**verb])) {
-        let reading = |key: &str| {
-            Object::from_iter(without(&|key| key == *end).into_iter().chain([(key.into(), keys[*end].clone())]))
-        };
-        return Refusal::from(format!("`{end}` could be a length or a moment")).or(reading("for")).or(reading("until"));
+        move_units(keys, |_| true);
+        let has_bare_time = keys.contains_key("time") && keys.contains_key("every");
+        for (others, usual) in FAULT_KEYS {
+            others.iter().for_each(|other| rename(keys, other, usual));
+        }
+        if matches!(verb, Verb::Isolate | Verb::Cut) && subject.is_null() {
+            *subject = keys.remove("target").unwrap_or_default();
+        }
+
+        // In `{ heal: 6s }`, the time can only be the start. In `{ pause: 2s }`, it could also be the length.
+        let is_time_subject = is_time(subject) && !keys.contains_key("at") && verb.takes_no_time();
+        if is_time_subject {
+            keys.insert("at".to_owned(), subject.take());
+        }
+        let repeats = TRIGGERS[1..].iter().any(|key| keys.contains_key(*key));
+        let may_be_length = has_bare_time || is_time_subject && (repeats || !verb.is_an_event());
+        if may_be_length && !keys.contains_key("for") && !keys.contains_key("until") {
+            return Err(
+                format!("{} could be the length or the start: expected `for` or `at` before it", keys["at"]).into()
+            );
+        }
+        Ok(())
     }
 
-    let readings = verbs.iter().map(|verb| without(&|key| key != *verb && verbs.contains(&key)).into()).collect();
-    Refusal { why: "found several faults in one object, expected an item for each".to_owned(), readings }
+    /// Returns the fault as an item of a list: a sentence if that has room for all keys, and otherwise an object.
+    fn line(self) -> Value {
+        let Parts { word, subject, mut keys, .. } = self;
+        if keys.iter().all(|(key, value)| CLAUSES.contains(&key.as_str()) && value.is_string()) {
+            let subject = subject.as_str().unwrap_or_default().to_owned();
+            return Sentence { verb: word, subject, clauses: keys, openers: Vec::new() }.to_string().into();
+        }
+        keys.insert(word, subject);
+        keys.into()
+    }
 }
 
 pub(crate) fn is_time(value: &Value) -> bool {

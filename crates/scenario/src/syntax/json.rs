@@ -1,90 +1,122 @@
 //! Reads JSON with comments and trailing commas.
 
 use super::Document;
-use super::place::Tree;
+use super::place::{Cursor, DEPTH_MAX, Inside, Tree};
+use super::verbatim::reaches_program;
 use crate::{Problem, ProblemKind};
-use jsonc_parser::tokens::Token;
-use jsonc_parser::{Scanner, ScannerOptions};
-use serde::Deserialize;
-use serde_json::Value;
-use std::borrow::Cow;
-use std::ops::Range;
+use jsonc_parser::ast::Value as Syntax;
+use jsonc_parser::common::Ranged;
+use jsonc_parser::errors::ParseErrorKind;
+use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
+use serde_json::{Map, Number, Value};
+use splitbrain_core::node::SortedMap;
 
-/// Replaces comments, trailing commas and unusual spaces by plain spaces. All other bytes keep their positions, and all
-/// mistakes stay for the parser.
-pub(crate) fn plain_json(text: &str) -> Cow<'_, str> {
-    // A caller may have read the file itself, with its byte order mark.
-    let start = text.len() - text.trim_start_matches('\u{feff}').len();
-    let mut scanner = Scanner::new(&text[start..], &ScannerOptions::default());
-    let mut blanks: Vec<Range<usize>> = Vec::new();
-    let (mut end, mut comma, mut follows_value) = (0, None, false);
-    while let Ok(token) = scanner.scan() {
-        let at = start + scanner.token_start()..start + scanner.token_end();
-        // Web pages indent with no-break spaces.
-        let gap = end..if token.is_some() { at.start } else { text.len() };
-        blanks.extend((!text[gap.clone()].is_ascii()).then_some(gap));
-        end = at.end;
+const STRICT: ParseOptions = ParseOptions {
+    allow_comments: true,
+    allow_trailing_commas: true,
+    allow_loose_object_property_names: false,
+    allow_missing_commas: false,
+    allow_single_quoted_strings: false,
+    allow_hexadecimal_numbers: false,
+    allow_unary_plus_numbers: false,
+    allow_bare_decimal_point_numbers: false,
+    allow_non_finite_numbers: false,
+    allow_extended_string_escapes: false,
+};
 
-        let Some(token) = token else { break };
-        match token {
-            Token::CommentLine(_) | Token::CommentBlock(_) => {
-                blanks.push(at);
-                continue;
-            }
-            Token::CloseBrace | Token::CloseBracket => blanks.extend(comma),
-            _ => {}
-        }
-        comma = (token == Token::Comma && follows_value).then_some(at);
-        follows_value = !matches!(token, Token::Comma | Token::Colon | Token::OpenBrace | Token::OpenBracket);
+/// Parses a text. `is_for_program` says whether a program gets all its values, as [`reaches_program`] does for a key.
+pub(crate) fn read(text: &str, is_for_program: bool) -> Result<Document, Problem> {
+    // A caller may have read the file itself, with its byte order mark. Spaces keep the positions.
+    let text = &text.strip_prefix('\u{feff}').map_or_else(|| text.to_owned(), |rest| format!("   {rest}"));
+    if is_toml(text) {
+        let why = r#"this looks like TOML: expected YAML or JSON, such as { "protocol": "raft", "nodes": 3 }"#;
+        return Err(wrong(text.len() - text.trim_start().len(), why));
     }
 
-    if blanks.is_empty() {
-        return Cow::Borrowed(text);
-    }
-    let mut bytes = text.as_bytes().to_vec();
-    for place in blanks.into_iter().flatten() {
-        bytes[place] = if bytes[place] == b'\n' { b'\n' } else { b' ' };
-    }
-    Cow::Owned(String::from_utf8(bytes).expect("whole characters were replaced"))
+    let parsed = parse_to_ast(text, &CollectOptions::default(), &STRICT);
+    let syntax = parsed.map_err(|error| of_syntax(error.kind(), text, error.range().start))?.value;
+    let syntax = syntax.ok_or_else(|| wrong(0, "the file is empty: a scenario is a JSON object"))?;
+    let mut cursor = Cursor::new(text);
+    let (value, tree) = convert(&syntax, &mut cursor, 0, is_for_program)?;
+    Ok(Document { value, tree, duplicates: cursor.duplicates })
 }
 
-/// Parses the text of a file. The problem has the position at which the parser stopped.
-pub(super) fn read(text: &str) -> Result<Document, Problem> {
-    let text = &*plain_json(text);
-    let at = |at: usize, message: &str| Err(Problem { at: Some(at..at + 1), ..Problem::at("", message) });
-    if text.trim().is_empty() {
-        return at(0, "the file is empty: a scenario is a JSON object");
-    }
-    if is_toml(text) {
-        let example = r#"{ "protocol": "raft", "nodes": 3 }"#;
-        let first = text.len() - text.trim_start().len();
-        return at(first, &format!("this looks like TOML: expected YAML or JSON, such as {example}"));
-    }
+fn wrong(at: usize, message: impl Into<String>) -> Problem {
+    Problem { at: Some(at..at + 1), ..Problem::at("", message) }
+}
 
-    let mut deserializer = serde_json::Deserializer::from_str(text);
-    let mut track = serde_path_to_error::Track::new();
-    let tracked = serde_path_to_error::Deserializer::new(&mut deserializer, &mut track);
-    let mut value = Value::deserialize(tracked).map_err(|error| {
-        let path = track.path().to_string();
-        let (mut problem, (line, column)) = Problem::from_serde(path.trim_end_matches(".?"), &error);
-        let at = byte_at(text, line, column);
-        match (&problem.kind, habit(&text[at..])) {
-            (ProblemKind::TooDeep, _) => problem.key.clear(),
-            (_, Some(cause)) if !error.is_eof() => cause.clone_into(&mut problem.message),
-            // serde_json expects any value here. Messages about names make sense only within a scenario.
-            (ProblemKind::MissingValue, _) => "expected a value".clone_into(&mut problem.message),
-            _ => {}
+fn too_deep(at: usize) -> Problem {
+    Problem { kind: ProblemKind::TooDeep, ..wrong(at, format!("nested too deeply: the limit is {DEPTH_MAX} levels")) }
+}
+
+/// Describes a mistake, and names its cause if that is a habit from another language or a word processor.
+fn of_syntax(kind: &ParseErrorKind, text: &str, at: usize) -> Problem {
+    use ParseErrorKind as Kind;
+    let end = text.trim_end().len().saturating_sub(1);
+    match (kind, text.get(at..).and_then(|rest| rest.chars().next())) {
+        (Kind::NestingDepthExceeded, _) => too_deep(at),
+        (Kind::UnterminatedObject, _) => {
+            wrong(text.floor_char_boundary(end), "the file ends too early, inside an object")
         }
-        Problem { at: Some(at..at + 1), ..problem }
-    })?;
-    super::verbatim::keep_spelling(&mut value, text, "");
-    if let Err(error) = deserializer.end() {
-        let place = byte_at(text, error.line(), error.column());
-        return at(place, habit(&text[place..]).unwrap_or("unexpected text after the JSON object"));
+        (Kind::UnterminatedArray, _) => wrong(text.floor_char_boundary(end), "the file ends too early, inside a list"),
+        (Kind::UnterminatedCommentBlock, _) => wrong(at, "this comment never ends: expected `*/`"),
+        (_, Some('#')) => wrong(at, "a comment begins with `//` or `/*`, not with `#`"),
+        (_, Some('\'' | '“' | '”' | '„' | '‘' | '’')) => wrong(at, "expected straight double quotes: `\"`"),
+        (Kind::MultipleRootJsonValues, _) => wrong(at, "unexpected text after the JSON object"),
+        (Kind::ExpectedStringObjectProperty | Kind::UnexpectedTokenInObject, _) => {
+            wrong(at, "expected a key in double quotes")
+        }
+        (Kind::UnexpectedWord, _) => wrong(at, "expected true, false, null, or a text in double quotes"),
+        (Kind::ExpectedObjectValue | Kind::UnexpectedComma | Kind::UnexpectedCloseBrace, _) => {
+            Problem { kind: ProblemKind::MissingValue, ..wrong(at, "expected a value") }
+        }
+        (other, _) => wrong(at, other.to_string().to_lowercase()),
     }
+}
 
-    let (tree, duplicates) = Tree::of_json(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
-    Ok(Document { value, tree, duplicates })
+fn convert(syntax: &Syntax, cursor: &mut Cursor, depth: usize, is_for_program: bool) -> Result<(Value, Tree), Problem> {
+    let (value, inside) = match syntax {
+        Syntax::Array(_) | Syntax::Object(_) if depth == DEPTH_MAX => return Err(too_deep(syntax.start())),
+        Syntax::NullKeyword(_) => (Value::Null, Inside::Plain),
+        Syntax::BooleanLit(literal) => (literal.value.into(), Inside::Plain),
+        Syntax::StringLit(literal) => (literal.value.as_ref().into(), Inside::Plain),
+        Syntax::NumberLit(literal) => {
+            let why = || wrong(syntax.start(), format!("found `{}`, expected a number of JSON", literal.value));
+            let number: Number = literal.value.parse().map_err(|_| why())?;
+            // For a program, `3.20` is another version than `3.2`.
+            let keeps_spelling = is_for_program && number.to_string() != literal.value;
+            (if keeps_spelling { literal.value.into() } else { number.into() }, Inside::Plain)
+        }
+        Syntax::Array(list) => {
+            let (mut values, mut trees) = (Vec::new(), Vec::new());
+            for (index, item) in list.elements.iter().enumerate() {
+                let outer = cursor.enter(&format!("[{index}]"), false);
+                let (value, tree) = convert(item, cursor, depth + 1, is_for_program)?;
+                cursor.path.truncate(outer);
+                values.push(value);
+                trees.push(tree);
+            }
+            (Value::Array(values), Inside::List(trees))
+        }
+        Syntax::Object(object) => {
+            // An axis of an experiment has the path next to its values.
+            let is_axis = object.get_string("path").is_some_and(|path| reaches_program(&path.value));
+            let (mut values, mut trees) = (Map::new(), SortedMap::new());
+            for property in &object.properties {
+                let (key, at) = (property.name.as_str(), property.name.start()..property.name.end());
+                let outer = cursor.enter(key, true);
+                let is_for_program = is_for_program || reaches_program(key) || is_axis && key == "values";
+                let (value, tree) = convert(&property.value, cursor, depth + 1, is_for_program)?;
+                if let Some((first, _)) = trees.insert(key.to_owned(), (at.clone(), tree)) {
+                    cursor.duplicate(first.start, at);
+                }
+                cursor.path.truncate(outer);
+                values.insert(key.to_owned(), value);
+            }
+            (Value::Object(values), Inside::Object(trees))
+        }
+    };
+    Ok((value, Tree { at: syntax.start()..syntax.end(), inside }))
 }
 
 /// Returns the first line that is no comment of YAML.
@@ -111,24 +143,4 @@ pub(super) fn may_be_yaml(text: &str) -> bool {
     let is_foreign = text.lines().any(is_comment) || text.contains(['“', '”', '„', '‘', '’']);
     let lacks_value = text.split("\":").skip(1).any(|rest| rest.trim_start().starts_with([',', '}']));
     first_line(text).starts_with('{') && !is_foreign && !lacks_value
-}
-
-/// Names the cause of a syntax error that comes from another language, or from a word processor.
-fn habit(rest: &str) -> Option<&'static str> {
-    Some(match rest.chars().next()? {
-        '/' if rest.starts_with("/*") => "this comment never ends: expected `*/`",
-        '#' => "a comment begins with `//` or `/*`, not with `#`",
-        '\'' | '“' | '”' | '„' | '‘' | '’' => "expected straight double quotes: `\"`",
-        _ => return None,
-    })
-}
-
-/// Converts a line and a column of serde_json to a byte position. Both start at 1, and the column counts bytes.
-fn byte_at(text: &str, line: usize, column: usize) -> usize {
-    let start: usize = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
-    let mut at = (start + column.saturating_sub(1)).min(text.len());
-    while !text.is_char_boundary(at) {
-        at -= 1;
-    }
-    at
 }

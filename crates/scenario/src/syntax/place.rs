@@ -1,12 +1,12 @@
 //! Finds the position of each key in a text, and duplicate keys. serde reports which key is wrong, but only the
 //! position at which it stopped reading.
 
-use crate::Problem;
-use jsonc_parser::ast::Value as Syntax;
-use jsonc_parser::common::Ranged;
-use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
+use crate::{Problem, ProblemKind};
 use splitbrain_core::node::SortedMap;
 use std::ops::Range;
+
+/// The most levels of lists and objects.
+pub(super) const DEPTH_MAX: usize = 127;
 
 /// The positions of a JSON value and of everything in it.
 #[derive(Clone)]
@@ -58,42 +58,6 @@ impl<'t> Cursor<'t> {
 }
 
 impl Tree {
-    /// Scans plain JSON. Returns `None` if it is invalid, or nested too deeply.
-    pub(super) fn of_json(text: &str) -> Option<(Tree, Vec<Problem>)> {
-        let syntax = parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default()).ok()?.value?;
-        let mut cursor = Cursor::new(text);
-        Some((Tree::of_syntax(&syntax, &mut cursor), cursor.duplicates))
-    }
-
-    fn of_syntax(syntax: &Syntax, cursor: &mut Cursor) -> Tree {
-        let inside = match syntax {
-            Syntax::Array(list) => {
-                let item = |(place, item)| {
-                    let outer = cursor.enter(&format!("[{place}]"), false);
-                    let tree = Tree::of_syntax(item, cursor);
-                    cursor.path.truncate(outer);
-                    tree
-                };
-                Inside::List(list.elements.iter().enumerate().map(item).collect())
-            }
-            Syntax::Object(object) => {
-                let mut keys: SortedMap<String, (Range<usize>, Tree)> = SortedMap::new();
-                for property in &object.properties {
-                    let (key, at) = (property.name.as_str(), property.name.start()..property.name.end());
-                    let outer = cursor.enter(key, true);
-                    if let Some((first, _)) = keys.get(key) {
-                        cursor.duplicate(first.start, at.clone());
-                    }
-                    keys.insert(key.to_owned(), (at, Tree::of_syntax(&property.value, cursor)));
-                    cursor.path.truncate(outer);
-                }
-                Inside::Object(keys)
-            }
-            _ => Inside::Plain,
-        };
-        Tree { at: syntax.start()..syntax.end(), inside }
-    }
-
     /// Returns the position of a path such as `faults[0].crash.at`: the key if `of_key` is set, otherwise the value. If
     /// the path does not exist, returns the position of its longest existing part.
     pub fn find(&self, path: &str, of_key: bool) -> Range<usize> {
@@ -110,6 +74,22 @@ impl Tree {
             (here, at) = (value, if of_key { key } else { &value.at });
         }
         at.clone()
+    }
+
+    /// Adds the position of each problem: the key if the key itself is wrong, otherwise the value.
+    pub fn place(&self, problems: &mut [Problem]) {
+        for Problem { kind, at, key, .. } in problems.iter_mut().filter(|problem| problem.at.is_none()) {
+            // The unknown name can be the key itself or a key below it.
+            *at = Some(match kind {
+                ProblemKind::UnknownName(name) if self.has(&format!("{key}.{name}")) => {
+                    self.find(&format!("{key}.{name}"), true)
+                }
+                ProblemKind::UnknownKey(name) | ProblemKind::UnknownName(name) => {
+                    self.find(key, key.rsplit('.').next() == Some(name))
+                }
+                _ => self.find(key, false),
+            });
+        }
     }
 
     /// Lets the path `to` lead to the position of `from`.
@@ -154,19 +134,19 @@ impl Tree {
 }
 
 /// Splits a path into steps: `faults[0].crash` becomes `faults`, `0` and `crash`.
-fn steps(path: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn steps(path: &str) -> impl Iterator<Item = &str> {
     path.split(['.', '[', ']']).filter(|step| !step.is_empty())
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::error::line_and_column;
+    use crate::syntax::{Document, json};
 
     #[test]
     fn a_path_is_found_in_its_text() {
         let text = "{\n \"a\": { \"b\\\"\": [10, { \"c\": \"x]\" }],\n  \"dé\": true }, \"e\": 1.5e3 }\n";
-        let (tree, twice) = Tree::of_json(text).unwrap();
+        let Document { tree, duplicates: twice, .. } = json::read(text, false).unwrap();
         assert!(twice.is_empty());
         let at = |path: &str, of_key| line_and_column(text, tree.find(path, of_key).start);
         assert_eq!([at("", false), at("a", true), at("a", false)], [(1, 1), (2, 2), (2, 7)]);
@@ -181,7 +161,7 @@ mod tests {
 
     #[test]
     fn keys_that_stand_twice_are_seen_at_any_depth() {
-        let (_, twice) = Tree::of_json(r#"{"a": [1, {"b": 1, "c": 2, "b": 3}], "a": 1}"#).unwrap();
+        let twice = json::read(r#"{"a": [1, {"b": 1, "c": 2, "b": 3}], "a": 1}"#, false).unwrap().duplicates;
         let found: Vec<_> = twice.iter().map(|t| (t.key.as_str(), t.at.clone().unwrap().start)).collect();
         assert_eq!(found, [("a[1].b", 27), ("a", 37)]);
     }
@@ -189,7 +169,7 @@ mod tests {
     #[test]
     fn what_is_no_json_is_given_up() {
         for text in ["", " ", "{", "[1", "\"x", r#"{"a"}"#, r#"{"a":"#, r#"{"a":1"#, &"[".repeat(100_000)] {
-            assert!(Tree::of_json(text).is_none(), "{}", &text[..text.len().min(20)]);
+            assert!(json::read(text, false).is_err(), "{}", &text[..text.len().min(20)]);
         }
     }
 }

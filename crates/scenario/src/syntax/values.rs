@@ -4,10 +4,14 @@
 use super::aliases::rename_link_keys;
 use super::{Object, items, move_into, rename};
 use crate::load::read;
-use crate::{Problem, measured};
+use crate::{Problem, USUAL_DEADLINE, measured};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
-use splitbrain_engine::config::WorkloadConfig;
+use splitbrain_engine::config::{Order, WorkloadConfig};
+
+/// The names of the distributions of a delay.
+pub(crate) const DISTRIBUTIONS: [&str; 8] =
+    ["constant", "uniform", "normal", "log-normal", "exponential", "pareto", "percentiles", "histogram"];
 
 /// Gives all values outside of `faults` their usual form.
 pub(crate) fn expand(keys: &mut Object, problems: &mut Vec<Problem>) {
@@ -27,6 +31,7 @@ pub(crate) fn expand(keys: &mut Object, problems: &mut Vec<Problem>) {
     if let Some(network) = keys.get_mut("network") {
         network.as_object_mut().into_iter().for_each(join_latency);
         expand_links(network);
+        problems.extend(network.as_object_mut().and_then(latency_of_zones));
         items(network.get_mut("overrides")).filter_map(Value::as_object_mut).for_each(expand_change_of_links);
     }
 }
@@ -61,6 +66,11 @@ fn expand_workload(workload: &mut Object) {
         workload.entry("clients").or_insert(json!(zones));
     }
 
+    // An open load has the same deadline whether a rate, a limit or a chart asks for it.
+    if workload.get("rate").is_some_and(|rate| !rate.is_null()) {
+        workload.entry("deadline").or_insert(json!(USUAL_DEADLINE));
+    }
+
     // A whole number would count the reads.
     if workload.get("reads").is_some_and(|reads| !reads.is_u64()) {
         rename(workload, "reads", "read_ratio");
@@ -89,9 +99,24 @@ fn join_latency(network: &mut Object) {
     }
 }
 
+/// Refuses a `latency` whose keys name zones.
+fn latency_of_zones(network: &mut Object) -> Option<Problem> {
+    let (zones, latency) = (network.get("zones")?.as_object()?, network.get("latency")?.as_object()?);
+    latency.keys().find(|key| zones.keys().any(|zone| key.split([' ', '>']).any(|word| word.starts_with(zone))))?;
+    network.remove("latency");
+    let why = "found zones, expected one latency for all links: `network.rtt` has round trips, such as \
+        `{ east: { west: 80ms } }`, and `network.overrides` the latencies of some links";
+    Some(Problem::at("network.latency", why))
+}
+
 /// A latency without a distribution is constant, or uniform between its ends.
 fn expand_links(network: &mut Value) {
-    network.as_object_mut().into_iter().for_each(rename_link_keys);
+    let Value::Object(network) = network else { return };
+    rename_link_keys(network);
+    if let Some(reorders) = network.get("reorder").and_then(Value::as_bool).filter(|_| !network.contains_key("order")) {
+        network.remove("reorder");
+        network.insert("order".to_owned(), json!(if reorders { Order::Reordering } else { Order::Fifo }));
+    }
 
     let Some(latency) = network.get_mut("latency") else { return };
     measured::expand(latency);

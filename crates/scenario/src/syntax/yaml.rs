@@ -3,7 +3,7 @@
 //! Only `true`, `false`, `null`, `~` and decimal numbers are no text, so `no`, `010` and `1:30` stay as written.
 
 use super::Document;
-use super::place::{Cursor, Inside, Tree};
+use super::place::{Cursor, DEPTH_MAX, Inside, Tree};
 use super::verbatim::reaches_program;
 use crate::{Problem, ProblemKind};
 use saphyr_parser::{Event, Parser, ScalarStyle, Span, StrInput};
@@ -13,8 +13,6 @@ use std::ops::Range;
 
 /// Only a schedule is longer, and programs write those as JSON.
 const BYTES_MAX: usize = 1 << 20;
-/// The same as for JSON.
-const DEPTH_MAX: usize = 127;
 /// Anchors and aliases copy their values. A few lines of them could otherwise fill the memory.
 const COPIED_BYTES_MAX: usize = 1 << 22;
 /// What a value costs besides its text.

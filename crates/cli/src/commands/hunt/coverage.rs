@@ -8,7 +8,7 @@ use crate::shared::{executables, read};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Digest;
 use splitbrain_report::table::count;
-use splitbrain_scenario::{Problem, SeedRange, json_of};
+use splitbrain_scenario::{SeedRange, json_of};
 use splitbrain_search::hunt::{Covered, Hunt, LatestHunt};
 use std::path::{Path, PathBuf};
 
@@ -95,7 +95,7 @@ impl CoverageFile {
 
 fn content(path: &Path, expected: &Header) -> Result<Covered, String> {
     let text = read::text(path)?;
-    let damaged = |error| format!("it is damaged: {}", Problem::in_json(&error));
+    let damaged = |error| format!("it is damaged: {error}");
     let Header { format, version, about } = json_of(&text).map_err(damaged)?;
 
     if format != FORMAT || version != VERSION {

@@ -54,7 +54,7 @@ fn name(scenario: &Scenario, all: &[Scenario], varied: &[String]) -> String {
 fn say_what_is_replaced(scenario @ Scenario { origin, file, .. }: &Scenario) {
     set_aside::in_measurement(origin, scenario);
     let keys = [
-        ("`faults`", !file.faults.is_empty()),
+        ("`faults`", scenario.has_faults()),
         ("`plan`", file.plan.is_some()),
         ("`disk.budget`", file.disk.budget.is_some()),
         ("`seeds`", file.seeds.is_some()),

@@ -4,7 +4,7 @@ use super::guard::{Guard, secret};
 use crate::shared::output::Failure;
 use oxhttp::model::{Body, Method, Request, Response, StatusCode, header};
 use splitbrain_report::page::{self, PageRequest};
-use splitbrain_scenario::Problem;
+use splitbrain_scenario::json_of;
 use std::io::{self, Read};
 use std::net::{Ipv4Addr, TcpListener};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -113,7 +113,7 @@ fn read(body: &mut Body) -> Result<PageRequest, Answer> {
         let why = format!("the request is too long: expected at most {BODY_BYTES_MAX} bytes");
         return Err(refusal(StatusCode::PAYLOAD_TOO_LARGE, &why));
     }
-    serde_json::from_slice(&bytes).map_err(|error| bad(Problem::in_json(&error)))
+    json_of(&String::from_utf8_lossy(&bytes)).map_err(bad)
 }
 
 fn refusal(status: StatusCode, why: &str) -> Answer {

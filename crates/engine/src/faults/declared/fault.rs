@@ -1,7 +1,7 @@
 //! A declared fault: what all kinds have in common.
 
 use super::kinds::{KINDS, Written};
-use super::{Crash, Degrade, Heal, Hold, Kind, Length, Partition, Party, Shape, Target, Timing};
+use super::{Crash, Degrade, Hold, Kind, Length, Partition, Party, Shape, Target, Timing};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, Serializer, ser::Error};
 use serde_json::{Map, Value, json};
@@ -121,8 +121,8 @@ impl Fault {
                 }
             }
         }
-        if let Kind::Heal(Heal { peer: Some(peer), .. }) = self.kind {
-            targets.push((Target::Node(peer), "peer"));
+        if let Kind::Heal(heal) = &self.kind {
+            targets.extend(heal.other_end().map(|peers| (peers, "peer")));
         }
         targets
     }

@@ -14,6 +14,7 @@ use splitbrain_core::node::order::{Harm, StopSignal};
 use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
 use splitbrain_core::spec::pattern::Pattern;
+use std::collections::BTreeSet;
 
 const NODES: &str = "The affected node or nodes.";
 
@@ -193,6 +194,9 @@ fault_kinds! {
         /// The node at the other end. Default: all nodes and clients.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         peer: Option<NodeId>,
+        /// Further nodes at the other end.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        peers: Vec<NodeId>,
         /// Whether only the links from `target` to `peer` heal.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         one_way: bool,
@@ -253,6 +257,13 @@ fn all_nodes() -> Target {
     Target::All
 }
 
+impl Heal {
+    /// Returns the nodes of `peer` and `peers`, if there are any.
+    pub(crate) fn other_end(&self) -> Option<Target> {
+        Target::of_nodes(BTreeSet::from_iter(self.peer.iter().chain(&self.peers).copied()).into_iter().collect()).ok()
+    }
+}
+
 impl Kind {
     /// Returns whether it affects syncs or records. The engine then runs syncs one by one, and keeps records.
     #[doc(hidden)]
@@ -282,8 +293,8 @@ impl Kind {
             Kind::Action(Action { run }) => format!("action {run} on {subject}"),
             Kind::Damage(Damage { files, how, .. }) => format!("damage {subject}: {} {files}", how.word()),
             Kind::Failpoint(failpoint) => failpoint.headline(subject),
-            Kind::Heal(Heal { peer: Some(peer), one_way }) => {
-                format!("heal {subject}{}{peer}", if *one_way { "->" } else { " " })
+            Kind::Heal(heal) if let Some(peers) = heal.other_end() => {
+                format!("heal {subject}{}{peers}", if heal.one_way { "->" } else { " " })
             }
             Kind::Transfer(_) => format!("transfer leadership to {subject}"),
             Kind::Walk(_) => "walk".to_owned(),

@@ -105,10 +105,14 @@ impl Fault {
                 };
                 head(kind, format!("{nodes} {change}"), &["target", "change"])
             }
-            Kind::Heal(heal) => match heal.peer {
-                Some(peer) => {
+            Kind::Heal(heal) => match heal.other_end() {
+                Some(peers) => {
                     let link = if heal.one_way { "->" } else { " | " };
-                    head(kind, format!("{nodes}{link}{peer}"), &["target", "peer", "one_way"])
+                    head(
+                        kind,
+                        format!("{nodes}{link}{}", joined(&json!(peers), ",")),
+                        &["target", "peer", "peers", "one_way"],
+                    )
                 }
                 None if self.target == Some(Target::All) => head(kind, String::new(), &["target"]),
                 None => head(kind, nodes, &["target"]),

@@ -190,7 +190,7 @@ impl Injector {
             Action::Order { order, lasts } => self.order_all(world, by, nodes, order, lasts),
             Action::Restart { only_down } => self.restart_or_reboot(world, by, nodes, only_down),
             Action::Resume => self.resume_early(world, by, nodes),
-            Action::Heal(heal) => self.heal_early(world, by, nodes, heal),
+            Action::Heal(heal) => self.heal_early(world, by, nodes, &heal),
             Action::Request => guests::send_request(world, by, nodes),
             Action::Plant(bugs) => node_faults::plant(world, by, nodes, &bugs),
             Action::Timeout => nodes.iter().for_each(|node| node_faults::time_out(world, by, *node)),

@@ -75,11 +75,13 @@ impl Injector {
     }
 
     /// Heals the links between `nodes` and `peer`, or all other nodes and the clients.
-    pub fn heal_early(&mut self, world: &mut World, by: usize, nodes: &[NodeId], Heal { peer, one_way }: Heal) {
+    pub fn heal_early(&mut self, world: &mut World, by: usize, nodes: &[NodeId], heal: &Heal) {
+        let (peer, one_way) = (heal.other_end(), heal.one_way);
         let has_healed = if peer.is_none() && nodes.len() == world.members as usize {
             self.heal_everything(world)
         } else {
-            let peers: Vec<NodeId> = peer.map_or_else(|| NodeId::all(world.setup.nodes).collect(), |peer| vec![peer]);
+            let peers: Vec<NodeId> =
+                peer.map_or_else(|| NodeId::all(world.setup.nodes).collect(), |peers| peers.named().to_vec());
 
             // A node that another fault isolates stays isolated, unless the repair names that link.
             let mut spared = self.link_faults(world);

@@ -2,21 +2,22 @@
 //!
 //! ```text
 //! links    = [ messages ] [ "on" | "between" ] ( SHAPE | groups )
-//! messages = [ "of" | "on" ] [ "all" ] [ "the" ] ( "messages" | "message" | "links" )
+//! messages = [ "of" | "on" ] [ "all" ] [ "the" ] ( "messages" | "message" | "links" | "link" )
 //! place    = "between" groups | "from" nodes [ "to" nodes ] | "to" nodes | [ "on" | "of" ] ( SHAPE | groups )
 //! ```
 //!
-//! `loss`, `latency` and `duplication` take an amount, `messages` and a `place`, in any order.
+//! `loss`, `latency`, `delay` and `duplication` take an amount, `messages` and a `place`, in any order.
 
 use super::words::{Groups, Mark, Words, target_of};
-use super::{Object, Refusal, is_time};
+use super::{Object, Refusal};
 use crate::load::read;
 use crate::syntax::plain_scalar;
 use serde_json::{Value, json};
 use splitbrain_core::node::Chance;
 use splitbrain_engine::faults::declared::Shape;
 
-const MESSAGES: &[&[&str]] = &[&["of", "on", "?"], &["all", "?"], &["the", "?"], &["messages", "message", "links"]];
+const MESSAGES: &[&[&str]] =
+    &[&["of", "on", "?"], &["all", "?"], &["the", "?"], &["messages", "message", "links", "link"]];
 
 /// Takes groups. After `between`, `and` and a space are as clear as a bar.
 fn groups(words: &mut Words) -> Result<Groups, Refusal> {
@@ -44,26 +45,29 @@ pub(super) fn shape(verb: &str, words: &mut Words) -> Result<Value, Refusal> {
         Mark::Comma | Mark::Bar | Mark::Arrow => false,
     };
     if is_unclear {
-        let readings = [format!("{verb} {} from others", found.joined(",")), format!("{verb} {}", found.joined(" | "))];
-        return Err(Refusal {
-            why: "this could be one group or several".to_owned(),
-            readings: readings.map(Value::from).into(),
-        });
+        let [one, several] =
+            [found.joined(",") + " from others", found.joined(" | ")].map(|it| words.replacing(0, &it));
+        return Err(Refusal::from("this could be one group or several").or(verb, one).or(verb, several));
     }
     Ok(shape_of(found))
 }
 
 pub(super) fn isolate(verb: &str, words: &mut Words) -> Result<Value, Refusal> {
     let found = words.groups(Mark::Bar)?;
-    if found.mark == Mark::Bar || verb == "disconnect" && found.mark != Mark::Comma && found.groups.len() == 2 {
-        let (link, nodes) = (
-            found.joined(" from "),
-            if found.mark == Mark::Bar { found.groups[0].join(",") } else { found.joined(",") },
-        );
-        let why = "this could mean the links between these nodes, or those to all others";
-        return Err(Refusal::from(why).or(format!("cut {link}")).or(format!("isolate {nodes}")));
+    let link = || words.replacing(0, &found.joined(" from "));
+    match &found.groups[..] {
+        [nodes, rest] if found.mark == Mark::Bar && ["others", "rest"].contains(&&*rest.join(" ")) => {
+            Ok(json!({ "isolate": target_of(nodes) }))
+        }
+        _ if found.mark == Mark::Bar => {
+            Err(Refusal::from("this names both ends of links, as `cut` does").or("cut", link()))
+        }
+        [_, _] if verb == "disconnect" => {
+            let why = "this could mean the links between these nodes, or those to all others";
+            Err(Refusal::from(why).or("cut", link()).or("isolate", words.replacing(0, &found.joined(","))))
+        }
+        groups => Ok(json!({ "isolate": target_of(&groups.concat()) })),
     }
-    Ok(json!({ "isolate": target_of(&found.groups.concat()) }))
 }
 
 /// `is_list` says that the subject is a list, in which two nodes are the two ends.
@@ -87,28 +91,41 @@ pub(super) fn heal(verb: &str, words: &mut Words) -> Result<Value, Refusal> {
         [nodes] => Ok(json!({ "target": target_of(nodes) })),
         _ if found.mark == Mark::And && verb != "reconnect" => {
             let why = "this could mean all links of these nodes, or only those between them";
-            Err(Refusal::from(why)
-                .or(format!("heal {}", found.joined(",")))
-                .or(format!("heal {}", found.joined(" | "))))
+            let [all, between] = [",", " | "].map(|mark| words.replacing(0, &found.joined(mark)));
+            Err(Refusal::from(why).or("heal", all).or("heal", between))
         }
-        [nodes, peer] if peer.len() == 1 => {
-            Ok(json!({ "target": target_of(nodes), "peer": peer[0], "one_way": found.mark == Mark::Arrow }))
+        [nodes, peers] => {
+            Ok(json!({ "target": target_of(nodes), "peer": target_of(peers), "one_way": found.mark == Mark::Arrow }))
         }
         _ => Err("expected some nodes, or the two ends of a link".into()),
     }
 }
 
 /// Reads a `degrade` of one property. Its amount and its nodes can also be keys.
-pub(super) fn change(property: &str, verb: &str, words: &mut Words, keys: &mut Object) -> Result<Value, Refusal> {
-    let (mut amount, mut place, mut has_messages, mut is_added) = (None, None, false, false);
+pub(super) fn change(mut property: &str, words: &mut Words, keys: &mut Object) -> Result<Value, Refusal> {
+    let (verb, is_time) = (property, ["latency", "delay"].contains(&property));
+    let (mut amount, mut place, mut has_messages) = (None, None, false);
     while words.peek().is_some() {
         if amount.is_none()
             && let Some((preposition, found)) = words.amount(&["by", "to", "of"])
         {
-            // In `delay n1 20ms`, the word is a verb. In `delay 20ms`, it is the name of the property.
-            let has_object = place.is_some() || has_messages;
-            is_added = preposition == Some("by") || preposition.is_none() && verb == "delay" && has_object;
-            amount = Some(found);
+            let with = |amount: &str| words.replacing(words.taken - 1, amount);
+            if found == "1" && !is_time {
+                let why = "`1` could be a probability, a percentage or a count";
+                return Err(Refusal::from(why).or(verb, with("100%")).or(verb, with("1%")));
+            }
+            if let Some(time) = found.strip_prefix('+').filter(|_| is_time) {
+                return Err(
+                    Refusal::from("a time has no sign: `delay` adds it, and `latency` sets it").or("delay", with(time))
+                );
+            }
+            // `by` and `to` say it themselves.
+            match preposition.filter(|_| is_time) {
+                Some("by") => property = "delay",
+                Some("to") => property = "latency",
+                _ => {}
+            }
+            amount = Some(plain_scalar(&found));
         } else if !has_messages && words.take_phrase(MESSAGES) {
             has_messages = true;
         } else if place.is_none() {
@@ -118,34 +135,19 @@ pub(super) fn change(property: &str, verb: &str, words: &mut Words, keys: &mut O
         }
     }
 
-    let amount = match amount {
-        Some(one) if one == "1" && property != "latency" => {
-            let readings = ["100%", "1%"].map(|share| format!("{verb} {share}").into()).into();
-            return Err(Refusal { why: "`1` could be a probability, a percentage or a count".to_owned(), readings });
-        }
-        Some(text) => plain_scalar(&text),
-        None => {
-            let names: &[&str] = if property == "latency" {
-                &["delay", "value", "amount"]
-            } else {
-                &["rate", "chance", "value", "amount"]
-            };
-            let key =
-                [property].into_iter().chain(names.iter().copied()).chain(["by"]).find(|key| keys.contains_key(*key));
-            is_added = key == Some("by");
-            key.and_then(|key| keys.remove(key)).ok_or("it does not say by how much")?
-        }
-    };
+    let others = if is_time { ["delay", "latency"] } else { ["rate", "chance"] };
+    let key = [verb].into_iter().chain(others).chain(["value", "amount", "by"]).find(|key| keys.contains_key(*key));
+    if amount.is_none() && is_time && key == Some("by") {
+        property = "delay";
+    }
+    let amount = amount.or_else(|| keys.remove(key?)).ok_or("it does not say by how much")?;
+    if is_time && amount.is_string() && !super::is_time(&amount) {
+        return Err(format!("found {amount}, expected a time").into());
+    } else if !is_time && read::<Chance>(&amount).is_err() {
+        return Err(format!("found {amount}, expected 0% to 100%").into());
+    }
 
-    let network = match property {
-        "latency" if amount.is_string() && !is_time(&amount) => {
-            return Err(format!("found {amount}, expected a time").into());
-        }
-        "latency" if is_added => json!({ "straggle": { "chance": 1, "for": amount } }),
-        "latency" => json!({ "latency": amount }),
-        _ if read::<Chance>(&amount).is_err() => return Err(format!("found {amount}, expected 0% to 100%").into()),
-        _ => json!({ property: amount }),
-    };
+    let network = json!({ property: amount });
     let of_key = || keys.remove("target").map(|nodes| json!({ "isolate": nodes }));
     Ok(match place.or_else(of_key).filter(|shape| *shape != json!({ "isolate": "all" })) {
         Some(shape) => json!({ "network": network, "shape": shape }),
@@ -155,6 +157,7 @@ pub(super) fn change(property: &str, verb: &str, words: &mut Words, keys: &mut O
 
 fn place_of(verb: &str, words: &mut Words) -> Result<Value, Refusal> {
     let nodes = |words: &mut Words| words.groups(Mark::And).map(|found| found.groups.concat());
+    let start = words.taken;
     match words.take(&["from", "to", "on", "of"]) {
         Some("from") => {
             let from = nodes(words)?;
@@ -169,10 +172,10 @@ fn place_of(verb: &str, words: &mut Words) -> Result<Value, Refusal> {
             match (found.mark, preposition) {
                 (Mark::And, Some(_)) => Ok(json!({ "isolate": found.groups.concat() })),
                 (Mark::And, None) | (Mark::Space, Some(_)) => {
-                    let amount = if ["latency", "delay"].contains(&verb) { "100ms" } else { "20%" };
                     let why = "this could mean all links of these nodes, or only those between them";
-                    let on = format!("{verb} {amount} on {}", found.joined(","));
-                    Err(Refusal::from(why).or(on).or(format!("{verb} {amount} between {}", found.joined(" and "))))
+                    let places = [format!("on {}", found.joined(",")), format!("between {}", found.joined(" and "))];
+                    let [on, between] = places.map(|place| words.replacing(start, &place));
+                    Err(Refusal::from(why).or(verb, on).or(verb, between))
                 }
                 _ => Ok(shape_of(found)),
             }

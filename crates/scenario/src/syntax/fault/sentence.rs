@@ -7,13 +7,14 @@
 //!          | "for" TIME | [ "for" ] "forever" | "permanently"
 //! ```
 
+use super::Object;
 use super::verbs::{self, Verb};
-use super::{Object, is_time};
-use crate::resolve::faults::{Cluster, read_fault};
 use serde_json::{Value, json};
-use splitbrain_core::node::NodeRole;
-use splitbrain_engine::faults::declared::{Fault, Party};
+use splitbrain_engine::faults::declared::Party;
 use std::fmt;
+
+/// The keys that a sentence has as clauses, in their order.
+pub(super) const CLAUSES: [&str; 8] = ["at", "every", "when", "whenever", "by", "after", "for", "until"];
 
 /// A fault in words.
 #[derive(Clone, Debug)]
@@ -24,6 +25,8 @@ pub struct Sentence {
     pub subject: String,
     /// Each clause, with the key that it has in the nested form: `at`, `for`, and so on.
     pub clauses: Object,
+    /// The word that begins each clause, in lower case.
+    pub(super) openers: Vec<String>,
 }
 
 /// The words of the subject or of one clause.
@@ -43,7 +46,7 @@ impl Sentence {
     /// Splits a text into its parts.
     ///
     /// # Errors
-    /// If it has a clause twice, or one without a value.
+    /// If it has a clause twice, or one without a clear value.
     pub fn parse(text: &str) -> Result<Sentence, String> {
         let mut words = verb_first(text)?.into_iter().peekable();
         let verb = words.next().unwrap_or_default().to_lowercase();
@@ -80,16 +83,19 @@ impl Sentence {
             }
         }
 
-        let mut sentence = Sentence { verb, subject: parts.remove(0).words.join(" "), clauses: Object::new() };
+        let subject = parts.remove(0).words.join(" ");
+        let openers = parts.iter().map(|part| part.opener.clone()).collect();
+        let mut sentence = Sentence { verb, subject, clauses: Object::new(), openers };
         for Part { opener, key, words } in parts {
             let text = words.join(" ");
             let value = match (key, text.trim_end_matches(',')) {
                 (_, "") => return Err(format!("`{opener}` has no value")),
                 ("by", "any" | "any node") => json!("all"),
                 ("by", nodes) if nodes.contains(',') => nodes.split(',').map(str::trim).collect(),
-                ("at" | "until" | "every", time) if !is_time(&json!(time)) => {
+                ("by", "all" | "all nodes") => {
+                    let readings = "`by any node` for the first, or a count such as `x3` after the fact for the third";
                     return Err(format!(
-                        "found `{opener} {time}`, expected one time such as `3s`, or a range: `2s..4s`"
+                        "`by {text}` could wait for the first node or for the last: expected {readings}"
                     ));
                 }
                 (_, text) => json!(text),
@@ -100,22 +106,19 @@ impl Sentence {
         }
         Ok(sentence)
     }
-
-    /// Returns the fault in a cluster that has these roles and zones.
-    ///
-    /// # Errors
-    /// If the words are no fault.
-    pub fn to_fault(&self, roles: &[NodeRole]) -> Result<Fault, String> {
-        let read = read_fault("", &Value::String(self.to_string()), None, &Cluster::with_names(roles));
-        read.fault.ok_or_else(|| Vec::from_iter(read.problems.into_iter().map(|problem| problem.message)).join("; "))
-    }
 }
 
 impl fmt::Display for Sentence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(format!("{} {}", self.verb, self.subject).trim_end())?;
-        let clauses = super::advice::CLAUSES.iter().filter_map(|key| Some((key, self.clauses.get(*key)?)));
-        clauses.into_iter().try_for_each(|(key, value)| write!(f, " {key} {}", super::advice::text_of(value)))
+        CLAUSES.iter().try_for_each(|key| match self.clauses.get(*key) {
+            Some(Value::Array(nodes)) => {
+                write!(f, " {key} {}", Vec::from_iter(nodes.iter().filter_map(Value::as_str)).join(","))
+            }
+            Some(nodes) if *key == "by" && nodes == "all" => f.write_str(" by any node"),
+            Some(text) => write!(f, " {key} {}", text.as_str().unwrap_or_default()),
+            None => Ok(()),
+        })
     }
 }
 

@@ -3,8 +3,8 @@
 use super::words::{Mark, Words};
 use super::{Object, Refusal, links};
 use serde_json::{Value, json};
-use splitbrain_core::node::{NodeId, NodeRole};
-use splitbrain_core::spec::names::nearest;
+use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::names::slip_of;
 use splitbrain_engine::faults::declared::{KINDS, KindInfo};
 
 #[derive(Clone, Copy)]
@@ -23,7 +23,7 @@ pub(super) enum Verb {
 }
 
 /// Other names of verbs, and the usual one.
-const SYNONYMS: [(&[&str], &str); 12] = [
+const SYNONYMS: [(&[&str], &str); 11] = [
     (&["revive"], "recover"),
     (&["skew", "drift", "clock-skew", "clock-offset", "clock-drift"], "clock"),
     (&["unpause"], "resume"),
@@ -31,7 +31,6 @@ const SYNONYMS: [(&[&str], &str); 12] = [
     (&["split", "network-partition"], "partition"),
     (&["disconnect"], "isolate"),
     (&["lose", "drop", "packet-loss", "message-loss"], "loss"),
-    (&["delay"], "latency"),
     (&["duplicate"], "duplication"),
     (&["add", "add-node"], "join"),
     (&["remove", "remove-node"], "leave"),
@@ -51,7 +50,7 @@ const fn other(word: &'static str, verb: Verb, about: &'static str, example: &'s
 }
 
 /// The verbs of sentences that are no kinds of faults.
-pub const OTHER_VERBS: [OtherVerb; 7] = [
+pub const OTHER_VERBS: [OtherVerb; 8] = [
     other("reboot", Verb::Reboot, "A node crashes, and restarts at once.", "reboot n2 at 1s"),
     other(
         "recover",
@@ -63,6 +62,7 @@ pub const OTHER_VERBS: [OtherVerb; 7] = [
     other("cut", Verb::Cut, "A `partition` cuts one link, or one direction of it.", "cut leader follower at 1s"),
     other("loss", Verb::Link("loss"), "A `degrade` loses this share of the messages.", "loss 20% at 1s for 1s"),
     other("latency", Verb::Link("latency"), "A `degrade` gives links this latency.", "latency 50ms on n1 at 1s"),
+    other("delay", Verb::Link("delay"), "A `degrade` adds this time to the latency.", "delay 50ms on n1 at 1s"),
     other("duplication", Verb::Link("duplication"), "A `degrade` duplicates messages.", "duplication 10% at 1s"),
 ];
 
@@ -81,15 +81,17 @@ pub(super) fn usual(word: &str) -> Option<&'static str> {
 /// `stands_alone` says that no subject follows the word.
 pub(super) fn unknown_verb(word: &str, stands_alone: bool) -> Refusal {
     let plan = crate::plans().into_iter().find(|plan| plan.name == word.replace('_', "-"));
-    let hint = match (plan, nearest(word, &all())) {
-        (Some(plan), _) => format!(r#"`{0}` is a plan: write "plan": "{0}" instead"#, plan.name),
-        _ if stands_alone && word.parse::<NodeId>().is_ok() => {
-            "in `[…]`, a sentence with a comma needs quotes".to_owned()
+    let rest = match plan {
+        Some(plan) => format!(r#"; `{0}` is a plan: write "plan": "{0}" instead"#, plan.name),
+        None if stands_alone && word.parse::<NodeId>().is_ok() => {
+            "; in `[…]`, a sentence with a comma needs quotes".into()
         }
-        (None, Some(verb)) => format!("did you mean `{verb}`?"),
-        (None, None) => "`splitbrain list faults` has all verbs".to_owned(),
+        None => {
+            let hint = slip_of(word, &all()).map(|verb| format!("; did you mean `{verb}`?")).unwrap_or_default();
+            format!(", expected one of {}{hint}", all().join(", "))
+        }
     };
-    format!("unknown fault `{word}`; {hint}").into()
+    format!("unknown fault `{word}`{rest}").into()
 }
 
 impl Verb {
@@ -124,12 +126,9 @@ impl Verb {
         self,
         word: &str,
         subject: &Value,
+        words: &mut Words,
         keys: &mut Object,
-        names: &[NodeRole],
     ) -> Result<(&'static str, Object), Refusal> {
-        let takes_nodes = matches!(self, Verb::Isolate | Verb::Cut) && subject.is_null();
-        let subject = &takes_nodes.then(|| keys.remove("target")).flatten().unwrap_or_else(|| subject.clone());
-        let words = &mut Words::of(subject, names);
         let nodes = |words: &mut Words| match subject {
             Value::Null => Ok(json!({})),
             _ => {
@@ -144,15 +143,13 @@ impl Verb {
             // As a key of its own, `loss` has the values of `network.loss`.
             Verb::Link(property) if word == property && subject.is_number() => {
                 keys.insert(property.to_owned(), subject.clone());
-                return Ok((
-                    "degrade",
-                    object(links::change(property, word, &mut Words::of(&Value::Null, names), keys)?),
-                ));
+                words.taken += 1;
+                ("degrade", links::change(property, &mut Words::of(&Value::Null, &[]), keys)?)
             }
-            Verb::Link("latency") if keys.contains_key("chance") && word == "delay" => {
+            Verb::Link("delay") if keys.contains_key("chance") => {
                 return Err("a probability could be that of each message, or that of the whole fault".into());
             }
-            Verb::Link(property) => ("degrade", links::change(property, word, words, keys)?),
+            Verb::Link(property) => ("degrade", links::change(property, words, keys)?),
             Verb::Reboot => {
                 keys.entry("for").or_insert(json!("0s"));
                 ("crash", nodes(words)?)

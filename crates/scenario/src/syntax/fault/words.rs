@@ -14,49 +14,14 @@ use serde_json::{Value, json};
 use splitbrain_core::node::{NodeId, NodeRole};
 
 /// The words that end a list of nodes, because another rule has them.
-const RESERVED: &[&str] = &[
-    ",",
-    "|",
-    "->",
-    "and",
-    "from",
-    "vs",
-    "to",
-    "by",
-    "on",
-    "of",
-    "between",
-    "the",
-    "node",
-    "nodes",
-    "message",
-    "messages",
-    "links",
-    "clock",
-    "is",
-    "skew",
-    "skews",
-    "offset",
-    "jump",
-    "jumps",
-    "drift",
-    "drifts",
-    "freeze",
-    "freezes",
-    "back",
-    "backward",
-    "backwards",
-    "behind",
-    "slow",
-    "forward",
-    "ahead",
-    "fast",
-];
+const RESERVED: &str = ", | -> and from vs to by on of between the node nodes message messages link links clock is \
+    skew skews offset jump jumps drift drifts freeze freezes back backward backwards behind slow forward ahead fast";
 
-/// The words of a subject that no rule has taken yet.
+/// The words of a subject.
 pub(super) struct Words<'n> {
-    /// In reverse order.
-    rest: Vec<String>,
+    all: Vec<String>,
+    /// The number of words that rules have taken.
+    pub taken: usize,
     names: &'n [NodeRole],
 }
 
@@ -93,12 +58,32 @@ impl<'n> Words<'n> {
                 text.replace(['{', '('], "[").replace(['}', ')'], "]").replace("], [", "][").replace("],[", "][");
             text = tight.replace("] [", "][").replace("][", " | ").replace(['[', ']'], " ");
         }
-        let rest = text.replace(',', " , ").replace(" %", "%").split_whitespace().rev().map(str::to_owned).collect();
-        Words { rest, names }
+        let all = text.replace(',', " , ").replace(" %", "%").split_whitespace().map(str::to_owned).collect();
+        Words { all, taken: 0, names }
     }
 
     pub fn peek(&self) -> Option<&str> {
-        self.rest.last().map(String::as_str)
+        self.ahead(0)
+    }
+
+    fn ahead(&self, distance: usize) -> Option<&str> {
+        self.all.get(self.taken + distance).map(String::as_str)
+    }
+
+    fn next(&mut self) -> Option<String> {
+        let word = self.peek()?.to_owned();
+        self.taken += 1;
+        Some(word)
+    }
+
+    /// Returns the words that rules have taken.
+    pub fn understood(&self) -> String {
+        self.all[..self.taken].join(" ").replace(" , ", ",")
+    }
+
+    /// Returns the whole subject, with others in place of the words that were taken since `start`.
+    pub fn replacing(&self, start: usize, others: &str) -> String {
+        [&self.all[..start], &[others.to_owned()], &self.all[self.taken..]].concat().join(" ").replace(" , ", ",")
     }
 
     fn is_name(&self, word: &str) -> bool {
@@ -109,23 +94,23 @@ impl<'n> Words<'n> {
     pub fn take(&mut self, any: &[&'static str]) -> Option<&'static str> {
         let next = self.peek().filter(|next| !self.is_name(next))?;
         let found = any.iter().find(|word| word.eq_ignore_ascii_case(next) && **word != "?")?;
-        self.rest.pop();
+        self.taken += 1;
         Some(found)
     }
 
     /// Takes a phrase only if all its words follow. Each is one of a list, and optional if that list has `?`.
     pub fn take_phrase(&mut self, phrase: &[&[&'static str]]) -> bool {
-        let before = self.rest.clone();
+        let before = self.taken;
         let matches = phrase.iter().all(|any| self.take(any).is_some() || any.contains(&"?"));
         if !matches {
-            self.rest = before;
+            self.taken = before;
         }
         matches
     }
 
     /// Takes a preposition, unless an amount follows it.
     pub fn take_before_node(&mut self, preposition: &'static str) -> bool {
-        let precedes_amount = self.rest.iter().rev().nth(1).is_some_and(|next| self.is_amount(next));
+        let precedes_amount = self.ahead(1).is_some_and(|next| self.is_amount(next));
         !precedes_amount && self.take(&[preposition]).is_some()
     }
 
@@ -138,18 +123,18 @@ impl<'n> Words<'n> {
     /// Takes an amount such as `20%` or `-2s`, perhaps after one of these prepositions. Returns both.
     pub fn amount(&mut self, prepositions: &[&'static str]) -> Option<(Option<&'static str>, String)> {
         let has_preposition =
-            self.rest.last().is_some_and(|next| prepositions.iter().any(|it| it.eq_ignore_ascii_case(next)));
-        self.rest.iter().rev().nth(has_preposition.into()).filter(|word| self.is_amount(word))?;
-        Some((self.take(prepositions), self.rest.pop()?))
+            prepositions.iter().any(|it| self.peek().is_some_and(|next| it.eq_ignore_ascii_case(next)));
+        self.ahead(has_preposition.into()).filter(|word| self.is_amount(word))?;
+        Some((self.take(prepositions), self.next()?))
     }
 
     /// Takes one node, or leaves all words if none follows.
     fn node(&mut self) -> Option<String> {
-        let before = self.rest.clone();
+        let before = self.taken;
         // `a` is an article only in front of a word such as `follower`. Anywhere else it is a name.
-        let precedes_noun = self.rest.iter().rev().nth(1).is_some_and(|next| {
+        let precedes_noun = self.ahead(1).is_some_and(|next| {
             let is_noun = next.starts_with(char::is_alphabetic) && next.parse::<NodeId>().is_err();
-            is_noun && (next == "node" || !RESERVED.contains(&next.as_str()))
+            is_noun && (next == "node" || !is_reserved(next))
         });
         self.take(if precedes_noun { &["the", "a", "an"] } else { &["the"] });
         self.take(&["node", "nodes"]);
@@ -157,18 +142,15 @@ impl<'n> Words<'n> {
         if self.take_phrase(&[&["all"], &["others"]]) {
             return Some("others".to_owned());
         }
-        let is_free = |word: &str| {
-            word.starts_with(|c: char| c.is_alphabetic() || c == '_')
-                && !RESERVED.contains(&word.to_lowercase().as_str())
-        };
-        let Some(mut name) = self.peek().filter(|word| self.is_name(word) || is_free(word)).map(str::to_owned) else {
-            self.rest = before;
+        let is_free = |word: &str| word.starts_with(|c: char| c.is_alphabetic() || c == '_') && !is_reserved(word);
+        if !self.peek().is_some_and(|word| self.is_name(word) || is_free(word)) {
+            self.taken = before;
             return None;
-        };
-        self.rest.pop();
+        }
 
-        if name.eq_ignore_ascii_case("leader") && self.rest.len() > 1 && self.take(&["of"]).is_some() {
-            name = format!("leader of {}", self.rest.pop()?);
+        let mut name = self.next()?;
+        if name.eq_ignore_ascii_case("leader") && self.ahead(1).is_some() && self.take(&["of"]).is_some() {
+            name = format!("leader of {}", self.next()?);
         }
         self.take(&["node", "nodes"]);
         Some(name)
@@ -178,7 +160,7 @@ impl<'n> Words<'n> {
     pub fn groups(&mut self, strongest: Mark) -> Result<Groups, Refusal> {
         let mut nodes = vec![(Mark::Comma, self.node().ok_or_else(|| self.no_node())?)];
         loop {
-            let before = self.rest.clone();
+            let before = self.taken;
             let mark = match (self.take(&[","]), self.take(&["and", "|", "from", "vs", "->"])) {
                 (_, Some("and")) => Mark::And,
                 (_, Some("->")) => Mark::Arrow,
@@ -189,7 +171,7 @@ impl<'n> Words<'n> {
             match (mark <= strongest).then(|| self.node()).flatten() {
                 Some(node) => nodes.push((mark, node)),
                 None => {
-                    self.rest = before;
+                    self.taken = before;
                     break;
                 }
             }
@@ -214,7 +196,7 @@ impl<'n> Words<'n> {
     }
 
     fn no_node(&self) -> Refusal {
-        let number = self.rest.iter().rev().take(2).find(|word| word.parse::<u32>().is_ok());
+        let number = self.all[self.taken..].iter().take(2).find(|word| word.parse::<u32>().is_ok());
         match (number, self.peek()) {
             (Some(number), _) => format!(
                 "`{number}` could be a node or a number of nodes: expected names such as `n1,n2`, `random` or \
@@ -225,6 +207,10 @@ impl<'n> Words<'n> {
         }
         .into()
     }
+}
+
+fn is_reserved(word: &str) -> bool {
+    RESERVED.split(' ').any(|reserved| reserved.eq_ignore_ascii_case(word))
 }
 
 /// Returns one name, or a list of them.
