@@ -73,7 +73,7 @@ impl PlayedClients {
     }
 
     /// Registers the arrival of a request at a node, either for the first time or as a retry.
-    pub fn arrives(&mut self, now: Nanos, request: RequestId, op: OpId) -> Result<(), String> {
+    pub fn on_arrival(&mut self, now: Nanos, request: RequestId, op: OpId) -> Result<(), String> {
         if !self.asked.contains_key(&request) {
             self.open(now, request, op, false)?;
         }
@@ -118,7 +118,7 @@ impl PlayedClients {
     }
 
     /// Registers a reply that a node has sent.
-    pub fn replied(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
+    pub fn on_replied(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
         let number = self.replies.entry((node, request.client)).or_default();
         *number += 1;
         let Some(asked) = self.asked.get_mut(&request) else { return };

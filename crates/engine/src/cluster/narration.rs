@@ -59,7 +59,7 @@ impl Cluster {
     }
 
     pub fn narrate_settings(&mut self, node: NodeId, change: &str) {
-        self.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} gets the settings {change}")));
+        self.narrate(|chronicle, now| chronicle.on_strike(now, format!("{node} gets the settings {change}")));
     }
 
     /// Keeps the story at the end of the faults. Its figures are about that phase.

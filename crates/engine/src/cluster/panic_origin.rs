@@ -11,7 +11,7 @@ use splitbrain_core::node::NodeId;
 
 impl Cluster {
     /// Reports a panic as a violation that ends the run. Resumes a panic of the engine itself.
-    pub fn panicked(&mut self, panic: Panic) {
+    pub fn on_panicked(&mut self, panic: Panic) {
         let family = self.judge.family.name;
         let (context, node) = (self.context(self.actor), (self.steps > 0).then_some(self.actor));
         let (node, evidence) = match (panic.origin(), self.running) {
@@ -26,7 +26,7 @@ impl Cluster {
             }
             (Origin::Std, Running::Engine) => panic.resume(),
         };
-        self.judge.panicked(context, node, evidence);
+        self.judge.on_panicked(context, node, evidence);
     }
 
     /// Drops all nodes one by one, and then the messages that were never delivered. Reports those that panic.
@@ -35,13 +35,13 @@ impl Cluster {
             self.slots[id.index()].is_up = false;
             if let Err(panic) = catch_panic(|| nodes.drop_node(id)) {
                 (self.actor, self.running) = (id, Running::Node);
-                self.panicked(panic);
+                self.on_panicked(panic);
             }
         }
 
         if let Err(panic) = catch_panic(|| nodes.drop_messages()) {
             self.running = Running::Node;
-            self.panicked(panic);
+            self.on_panicked(panic);
         }
     }
 }

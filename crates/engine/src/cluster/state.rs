@@ -193,7 +193,7 @@ impl Cluster {
         assert!(!self.is_up(id));
         self.begin(Step::Start, id);
         self.record(id, |_| TraceEvent::Started);
-        self.narrate(|chronicle, now| chronicle.started(now, id));
+        self.narrate(|chronicle, now| chronicle.on_started(now, id));
     }
 
     pub fn begin_sync(&mut self, id: NodeId, upto: u64, lie: bool) {
@@ -206,7 +206,7 @@ impl Cluster {
     pub fn begin_crash(&mut self, id: NodeId) -> bool {
         assert!(self.is_up(id));
         self.begin(Step::Crash, id);
-        self.narrate(|chronicle, now| chronicle.crashed(now, id));
+        self.narrate(|chronicle, now| chronicle.on_crashed(now, id));
         let slot = &mut self.slots[id.index()];
         slot.is_up = false;
         slot.boot += 1;
@@ -232,7 +232,7 @@ impl Cluster {
         self.record(id, |_| TraceEvent::CorruptionFound { record, recovered });
         self.slots[id.index()].halted |= !recovered;
         if !recovered {
-            self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} finds a corrupted record and halts")));
+            self.narrate(|chronicle, now| chronicle.on_strike(now, format!("{id} finds a corrupted record and halts")));
         }
     }
 
@@ -274,7 +274,7 @@ impl Cluster {
         self.judge.digest.absorb(record);
         nodes.disk(id).corrupt_record(record);
         self.record(id, |_| TraceEvent::RecordCorrupted { record });
-        self.narrate(|chronicle, now| chronicle.strikes(now, format!("a record on the disk of {id} is corrupted")));
+        self.narrate(|chronicle, now| chronicle.on_strike(now, format!("a record on the disk of {id} is corrupted")));
     }
 
     /// Begins the step in which data of a running node rots.
@@ -282,21 +282,21 @@ impl Cluster {
         self.begin(Step::Rot, id);
         self.judge.digest.absorb(draw);
         self.record(id, |_| TraceEvent::BitRot { draw });
-        self.narrate(|chronicle, now| chronicle.strikes(now, format!("data on the disk of {id} changes silently")));
+        self.narrate(|chronicle, now| chronicle.on_strike(now, format!("data on the disk of {id} changes silently")));
     }
 
     /// Takes the step in which a node that is down gets an empty disk.
-    pub fn disk_emptied(&mut self, id: NodeId) {
+    pub fn on_disk_emptied(&mut self, id: NodeId) {
         assert!(!self.is_up(id));
         self.begin(Step::EmptyDisk, id);
         self.slots[id.index()].halted = false;
         self.judge.disk_loss(id).emptied = true;
         self.record(id, |_| TraceEvent::DiskEmptied);
-        self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets an empty disk")));
+        self.narrate(|chronicle, now| chronicle.on_strike(now, format!("{id} gets an empty disk")));
     }
 
     /// Takes the step in which a node gets other settings.
-    pub fn configured(&mut self, id: NodeId, change: &str) {
+    pub fn on_configured(&mut self, id: NodeId, change: &str) {
         self.begin(Step::Configure, id);
         self.judge.digest.write(change.as_bytes());
         self.record(id, |_| TraceEvent::Configured { change: change.to_owned() });
@@ -324,10 +324,10 @@ impl Cluster {
     }
 
     /// Records that links were cut or healed. This is a step in which no node runs.
-    pub fn links(&mut self, healed: bool, occurrence: Option<usize>, from: &[NodeId], to: &[NodeId]) {
+    pub fn on_links_changed(&mut self, healed: bool, occurrence: Option<usize>, from: &[NodeId], to: &[NodeId]) {
         self.begin(Step::Links, NodeId::new(u32::from(healed)));
         (from, to).hash(&mut self.judge.digest);
-        self.narrate(|chronicle, now| chronicle.links(now, healed, occurrence, from, to));
+        self.narrate(|chronicle, now| chronicle.on_links_changed(now, healed, occurrence, from, to));
         if let Some(recording) = &mut self.recording {
             let what = TraceEvent::Links { healed, from: from.to_vec(), to: to.to_vec() };
             recording.add(self.now, self.steps, None, what);

@@ -135,7 +135,7 @@ impl Timers {
     }
 
     /// Stores the event that was queued for a timer.
-    pub fn queued(&mut self, timer: TimerId, key: Key) {
+    pub fn on_queued(&mut self, timer: TimerId, key: Key) {
         self.named[timer.0 as usize].queued = Some(key);
     }
 
@@ -179,7 +179,7 @@ impl Timers {
     /// # Panics
     /// If the timer was never set.
     #[inline(always)]
-    pub fn popped(&mut self, timer: TimerId, key: Key, now: Nanos) -> Popped {
+    pub fn on_popped(&mut self, timer: TimerId, key: Key, now: Nanos) -> Popped {
         let named = &mut self.named[timer.0 as usize];
         if named.queued != Some(key) {
             return Popped::Stale;
@@ -223,7 +223,7 @@ mod tests {
         timers.add(&SEED);
         let at = timers.set(TICK, Nanos::from_millis(10), Nanos::ZERO, Clock::TRUE, 7).unwrap();
         let key = Queue::default().push_as(at, 7, "tick");
-        timers.queued(TICK, key);
+        timers.on_queued(TICK, key);
         assert_eq!(timers.set(TICK, Nanos::from_millis(20), Nanos::ZERO, Clock::TRUE, 8), None, "its event will do");
         (timers, key)
     }
@@ -234,7 +234,7 @@ mod tests {
         // At 10 ms, the event must not enter the inbox of a paused node: it belongs behind all events before 20 ms.
         let due = [10, 19, 20].map(|time| timers.is_due(TICK, key, Nanos::from_millis(time)));
         assert_eq!(due, [false, false, true]);
-        assert_eq!(timers.popped(TICK, key, Nanos::from_millis(10)), Popped::Moves(Nanos::from_millis(20), 8));
+        assert_eq!(timers.on_popped(TICK, key, Nanos::from_millis(10)), Popped::Moves(Nanos::from_millis(20), 8));
     }
 
     /// The event waited for a slow node. Meanwhile the node set the timer again, for a time that has passed when the
@@ -242,7 +242,7 @@ mod tests {
     #[test]
     fn a_timer_that_ran_out_while_its_event_waited_fires() {
         let (mut timers, key) = set_again();
-        assert_eq!(timers.popped(TICK, key, Nanos::from_millis(25)), Popped::Fires);
+        assert_eq!(timers.on_popped(TICK, key, Nanos::from_millis(25)), Popped::Fires);
     }
 
     #[test]
@@ -273,14 +273,14 @@ mod tests {
             timers.add(&SEED);
             let at = timers.set(timer, Nanos::from_millis(name + 1), Nanos::ZERO, Clock::TRUE, name).unwrap();
             let key = queue.push_as(at, name, name);
-            timers.queued(timer, key);
+            timers.on_queued(timer, key);
             keys.push(key);
         }
         timers.cancel(TimerId(50));
         for name in 0..100 {
             let fires = if name == 50 { Popped::Stale } else { Popped::Fires };
             assert_eq!(
-                timers.popped(TimerId(name as u32), keys[name as usize], Nanos::from_millis(name + 1)),
+                timers.on_popped(TimerId(name as u32), keys[name as usize], Nanos::from_millis(name + 1)),
                 fires,
                 "timer {name}"
             );

@@ -19,7 +19,7 @@ pub(crate) trait Transport {
     /// Receives the meaning of a fact, unless it is empty.
     fn fact(&mut self, now: Nanos, node: NodeId, meaning: &Meaning);
     /// Registers that a node has stopped leading, whether or not a fact says so.
-    fn resigned(&mut self, _now: Nanos, _node: NodeId) {}
+    fn on_resigned(&mut self, _now: Nanos, _node: NodeId) {}
     /// Registers a timer that the node sets for the first time. It has the next [`TimerId`] of this node.
     fn add_timer(&mut self, node: NodeId, timer: &dyn Debug);
     /// Sets a timer, or replaces it if it is already set.
@@ -31,7 +31,7 @@ pub(crate) trait Transport {
         None
     }
     /// Handles the crash of a node, which also cancels its timers.
-    fn crashed(&mut self, now: Nanos, node: NodeId, boot: u32, loss: Loss);
+    fn on_crashed(&mut self, now: Nanos, node: NodeId, boot: u32, loss: Loss);
     /// Starts a sync that covers all records up to `upto`.
     fn start_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32);
     /// Asks for a time without faults. A schedule has its result in its lines.

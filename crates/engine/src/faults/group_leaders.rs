@@ -39,7 +39,7 @@ impl GroupLeaders {
         leader.is_some()
     }
 
-    pub fn crashed(&mut self, node: NodeId) {
+    pub fn on_crashed(&mut self, node: NodeId) {
         for (_, leader) in self.groups.values_mut() {
             leader.take_if(|leader| *leader == node && !self.are_appointed);
         }

@@ -48,7 +48,7 @@ impl Watches {
 
     /// Notes which patterns are reached after the start of all nodes, before anything else happens. Every run begins
     /// with these facts.
-    pub fn all_started(&mut self) {
+    pub fn on_all_started(&mut self) {
         let reached = self.patterns.iter().zip(&self.seen).map(|(pattern, seen)| *seen >= pattern.times);
         self.reached_at_start = reached.collect();
     }

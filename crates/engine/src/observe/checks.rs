@@ -194,20 +194,20 @@ impl Judge {
 
     /// Counts a message whose required fact has been emitted.
     #[inline]
-    pub fn announced(&mut self) {
+    pub fn on_announced(&mut self) {
         self.generic.met(FACT_BEFORE_SEND, 1);
     }
 
     /// Reports a message whose required fact has not been emitted by the node `by`, or else by any node.
     #[cold]
-    pub fn unannounced(&mut self, context: CheckContext, sent: Outgoing, fact: &dyn Debug, by: Option<NodeId>) {
+    pub fn on_unannounced(&mut self, context: CheckContext, sent: Outgoing, fact: &dyn Debug, by: Option<NodeId>) {
         let evidence = never_happened(context.node, &sent.text(), fact, by);
         self.fail(context, FACT_BEFORE_SEND, evidence);
     }
 
     /// Reports a message that requires a kind of fact that the family does not track.
     #[cold]
-    pub fn untracked(&mut self, context: CheckContext, sent: Outgoing, fact: &dyn Debug) {
+    pub fn on_untracked(&mut self, context: CheckContext, sent: Outgoing, fact: &dyn Debug) {
         let evidence = cannot_be_required(self.family, context.node, &sent.text(), fact);
         self.fail(context, FACT_BEFORE_SEND, evidence);
     }
@@ -241,7 +241,7 @@ impl Judge {
 
     /// Reports a panic in the code of the protocol or its family as a violation. `node` is the node of the current
     /// step, if any. This ends the run even if `no-panic` is disabled, because the run cannot continue.
-    pub fn panicked(&mut self, context: CheckContext, node: Option<NodeId>, evidence: String) {
+    pub fn on_panicked(&mut self, context: CheckContext, node: Option<NodeId>, evidence: String) {
         let CheckContext { step, time, .. } = context;
         let invariant = GENERIC[NO_PANIC].name;
         let evidence = self.with_disk_losses(evidence);
@@ -250,7 +250,7 @@ impl Judge {
 
     /// Reports that a node answered a request that no client has made.
     #[cold]
-    pub fn unrequested(&mut self, context: CheckContext, request: RequestId) {
+    pub fn on_unrequested(&mut self, context: CheckContext, request: RequestId) {
         self.fail(context, UNREQUESTED, unrequested(context.node, request));
     }
 
@@ -263,7 +263,7 @@ impl Judge {
 
     /// Registers records that a node's disk has lost after it had reported them as durable.
     #[cold]
-    pub fn disk_lost(&mut self, node: NodeId, claimed: u64, corrupt: u64) {
+    pub fn on_disk_lost(&mut self, node: NodeId, claimed: u64, corrupt: u64) {
         let loss = self.disk_loss(node);
         loss.claimed += claimed;
         loss.corrupt += corrupt;
@@ -280,7 +280,7 @@ impl Judge {
 
     /// Counts a handler that has returned.
     #[inline]
-    pub fn handler_ended(&mut self) {
+    pub fn on_handler_ended(&mut self) {
         self.ended = self.ended.wrapping_add(1);
     }
 

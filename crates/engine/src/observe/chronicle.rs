@@ -104,7 +104,7 @@ impl<T> Period<T> {
 }
 
 impl Chronicle {
-    pub fn crashed(&mut self, now: Moment, node: NodeId) {
+    pub fn on_crashed(&mut self, now: Moment, node: NodeId) {
         let mut was_leader = false;
         // A node can lead several groups.
         while self.terms.end(now, |term| term.leader == node) {
@@ -113,11 +113,18 @@ impl Chronicle {
         self.crashes.begin(now, Crash { node, was_leader });
     }
 
-    pub fn started(&mut self, now: Moment, node: NodeId) {
+    pub fn on_started(&mut self, now: Moment, node: NodeId) {
         self.crashes.end(now, |crash| crash.node == node);
     }
 
-    pub fn links(&mut self, now: Moment, healed: bool, occurrence: Option<usize>, from: &[NodeId], to: &[NodeId]) {
+    pub fn on_links_changed(
+        &mut self,
+        now: Moment,
+        healed: bool,
+        occurrence: Option<usize>,
+        from: &[NodeId],
+        to: &[NodeId],
+    ) {
         if healed {
             self.cuts.end(now, |cut| cut.occurrence == occurrence && cut.from == from && cut.to == to);
         } else if !from.is_empty() && !to.is_empty() && self.kept.is_none() {
@@ -126,29 +133,29 @@ impl Chronicle {
         }
     }
 
-    pub fn fault_begins(&mut self, now: Moment, occurrence: usize, text: String) {
+    pub fn on_fault_begun(&mut self, now: Moment, occurrence: usize, text: String) {
         self.others.begin(now, Injected { occurrence, text });
     }
 
-    pub fn fault_ends(&mut self, now: Moment, occurrence: usize) {
+    pub fn on_fault_ended(&mut self, now: Moment, occurrence: usize) {
         self.others.end(now, |injected| injected.occurrence == occurrence);
     }
 
     /// Notes the end of the faults. `lasts` tells the occurrences that go on, and `outside` the nodes left out.
-    pub fn settles(&mut self, now: Moment, lasts: impl Fn(usize) -> bool, outside: &[String]) {
+    pub fn on_settling(&mut self, now: Moment, lasts: impl Fn(usize) -> bool, outside: &[String]) {
         while self.others.end(now, |injected| !lasts(injected.occurrence)) {}
 
         let ends_faults = self.kept.as_ref().is_some_and(|story| story.faults_end == Some(now.time));
         if !outside.is_empty() {
             let (nodes, are) = (some_of(outside), by_number(outside.len(), "is", "are"));
-            self.strikes(now, format!("the faults end; {nodes} {are} left out, and the others must recover"));
+            self.on_strike(now, format!("the faults end; {nodes} {are} left out, and the others must recover"));
         } else if ends_faults {
-            self.strikes(now, "the faults end, and all nodes must recover".to_owned());
+            self.on_strike(now, "the faults end, and all nodes must recover".to_owned());
         }
     }
 
     /// Notes a fault that takes no time.
-    pub fn strikes(&mut self, now: Moment, text: String) {
+    pub fn on_strike(&mut self, now: Moment, text: String) {
         self.others.all.push(Period { what: Injected { occurrence: usize::MAX, text }, from: now, until: Some(now) });
     }
 

@@ -281,7 +281,7 @@ impl LivenessMonitor {
     /// Makes the pending checks at the end of a stable period or of the faults.
     pub fn end(&mut self, waits: Vec<Wait>, moment: Circumstances) {
         for wait in waits {
-            self.waits(wait, moment);
+            self.on_wait(wait, moment);
         }
         self.close_leader(moment);
         self.check_obligations(moment);

@@ -43,7 +43,7 @@ impl Measures {
     }
 
     /// Registers whether there is a leader now.
-    pub fn leader(&mut self, now: Nanos, there_is: bool) {
+    pub fn on_leader_known(&mut self, now: Nanos, there_is: bool) {
         if self.closed {
             return;
         }
@@ -60,7 +60,7 @@ impl Measures {
     }
 
     /// Registers the election of a node in the highest term so far.
-    pub fn elected(&mut self, node: NodeId) {
+    pub fn on_elected(&mut self, node: NodeId) {
         if !self.closed {
             let before = self.last.replace(node);
             self.leader_changes += u64::from(before.is_some_and(|before| before != node));
@@ -68,7 +68,7 @@ impl Measures {
     }
 
     /// Registers that a node has entered a term.
-    pub fn entered(&mut self, term: u64) {
+    pub fn on_entered(&mut self, term: u64) {
         if term > self.highest_term && !self.closed {
             self.highest_term = term;
             self.bumps += u64::from(self.elected);
@@ -127,7 +127,7 @@ impl Doubts {
     }
 
     /// Registers a crash.
-    pub fn crashed(&mut self, now: Nanos, node: NodeId) {
+    pub fn on_crashed(&mut self, now: Nanos, node: NodeId) {
         self.last_crashes.insert(node, now);
     }
 
@@ -153,10 +153,10 @@ mod tests {
     #[test]
     fn a_leader_that_is_elected_again_is_no_change() {
         let mut measures = Measures::new();
-        [0, 0, 1, 1, 0].into_iter().for_each(|node| measures.elected(NodeId::new(node)));
+        [0, 0, 1, 1, 0].into_iter().for_each(|node| measures.on_elected(NodeId::new(node)));
         assert_eq!(measures.leader_changes, 2);
         measures.close(Nanos::ZERO);
-        measures.elected(NodeId::new(2));
+        measures.on_elected(NodeId::new(2));
         assert_eq!(measures.leader_changes, 2, "what comes after the faults does not count");
     }
 
@@ -184,7 +184,7 @@ mod tests {
         doubts.see(ms(1), dead, Doubt::Begins([0, 1]));
         doubts.see(ms(2), dead, Doubt::Begins([1, 1]));
         doubts.see(ms(3), alive, Doubt::Begins([1, 1]));
-        doubts.crashed(ms(5), dead);
+        doubts.on_crashed(ms(5), dead);
 
         assert_eq!(doubts.clone().times(ms(20), |_| true).times, [ms(18), ms(19)], "it has restarted");
         let times = doubts.times(ms(20), |node| node == alive);

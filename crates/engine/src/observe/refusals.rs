@@ -35,7 +35,7 @@ impl Refusal {
 }
 
 impl Refusals {
-    pub fn arrived(&mut self, node: NodeId, request: RequestId) {
+    pub fn on_arrived(&mut self, node: NodeId, request: RequestId) {
         let index = request.client.index();
         if self.clients.len() <= index {
             self.clients.resize_with(index + 1, OfClient::default);
@@ -54,7 +54,7 @@ impl Refusals {
         }
     }
 
-    pub fn refused(&mut self, by: NodeId, request: RequestId) {
+    pub fn on_refused(&mut self, by: NodeId, request: RequestId) {
         let client = self.clients.get_mut(request.client.index());
         let Some(client) = client.filter(|client| client.latest == request.sequence) else { return };
 
@@ -85,19 +85,19 @@ mod tests {
         let [request, next] = [1, 2].map(|sequence| RequestId { client: ClientId::new(1), sequence });
         let mut refusals = Refusals::default();
 
-        refusals.arrived(n1, request);
-        refusals.arrived(n2, request);
-        refusals.refused(n1, request);
-        refusals.refused(n1, request);
+        refusals.on_arrived(n1, request);
+        refusals.on_arrived(n2, request);
+        refusals.on_refused(n1, request);
+        refusals.on_refused(n1, request);
         assert_eq!(refusals.all().count(), 0);
 
-        refusals.refused(n2, request);
-        refusals.arrived(n1, next);
+        refusals.on_refused(n2, request);
+        refusals.on_arrived(n1, next);
         assert_eq!(refusals.last_of(request.client), Some(Refusal { request, by: n2 }));
 
         // A late copy can still run, and its refusal is not that of the next request.
-        refusals.arrived(n1, request);
-        refusals.refused(n1, request);
+        refusals.on_arrived(n1, request);
+        refusals.on_refused(n1, request);
         assert_eq!(refusals.all().count(), 0);
     }
 }

@@ -94,7 +94,7 @@ impl World<'_> {
             }
         }
 
-        let action = self.of_clients(|clients| clients.answered(request, asked, from, number, outcome, now));
+        let action = self.of_clients(|clients| clients.on_answered(request, asked, from, number, outcome, now));
         self.note_ended();
         self.perform(request.client, action);
     }
@@ -104,7 +104,8 @@ impl World<'_> {
     fn narrate_result(&mut self, guest: ClientId, from: NodeId, reply: ReplyId) {
         if self.clients.attempt(guest).is_some() {
             let result = self.of_clients(|clients| clients.operations.reply_text(reply));
-            self.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{from} answers {guest}: {result}")));
+            self.cluster
+                .narrate(|chronicle, now| chronicle.on_strike(now, format!("{from} answers {guest}: {result}")));
         }
     }
 
@@ -162,7 +163,7 @@ impl World<'_> {
                 self.start_timeout(request, attempt)
             }
             Expiry::For(request, attempt) => {
-                let action = self.of_clients(|clients| clients.timed_out(request, attempt, key.time()));
+                let action = self.of_clients(|clients| clients.on_timed_out(request, attempt, key.time()));
                 self.note_ended();
                 self.perform(client, action);
             }

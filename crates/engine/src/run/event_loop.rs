@@ -143,7 +143,7 @@ impl TimedRun<'_> {
             Event::StreamTimer { stream } => world.on_stream_timer(stream),
             Event::RequestTimeout { client } => world.on_timeout_event(client, key),
             Event::Wake { request, attempt } => {
-                let action = world.of_clients(|clients| clients.woken(request, attempt, now));
+                let action = world.of_clients(|clients| clients.on_woken(request, attempt, now));
                 world.note_ended();
                 world.perform(request.client, action);
             }

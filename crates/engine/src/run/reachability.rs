@@ -10,7 +10,7 @@ impl World<'_> {
         self.transport.has_new_stall = false;
         if let Some(leader) = self.transport.leader() {
             let leads = self.reaches_majority(leader);
-            self.transport.measures.leader(self.cluster.now, leads);
+            self.transport.measures.on_leader_known(self.cluster.now, leads);
         }
 
         for home in self.clients.homes() {

@@ -139,7 +139,7 @@ pub(in crate::run) fn play_with(
         played
     });
     let played = played.unwrap_or_else(|panic| {
-        run.cluster.panicked(panic);
+        run.cluster.on_panicked(panic);
         Ok(())
     });
     run.finish(played.err())
@@ -187,7 +187,7 @@ impl ScriptedRun {
             // It is unknown which of these choices does not fit, so the error refers to the last one.
             return Err(at_line(last, &script.lines[last], &why));
         }
-        self.cluster.judge.watches.all_started();
+        self.cluster.judge.watches.on_all_started();
         for (index, line) in script.lines.iter().enumerate().skip(ahead) {
             if self.cluster.judge.violation.is_some() || self.cluster.stops_before(line.at) {
                 return Ok(());
@@ -256,7 +256,7 @@ impl ScriptedRun {
             ScheduleStep::Request(node, request, op) => {
                 self.up(*node)?;
                 let op = self.transport.clients.operations.adopt(op);
-                self.transport.clients.arrives(self.cluster.now, *request, op)?;
+                self.transport.clients.on_arrival(self.cluster.now, *request, op)?;
                 self.nodes.request(*node, *request, op, &mut self.cluster, &mut self.transport);
             }
             ScheduleStep::Begin(..) | ScheduleStep::Answer(..) | ScheduleStep::Fail(_) | ScheduleStep::GiveUp(..) => {
@@ -288,13 +288,13 @@ impl ScriptedRun {
             }
             ScheduleStep::Configure(node, change) => self.configure(*node, change)?,
             ScheduleStep::Cut(from, to) => {
-                self.cluster.links(false, None, from, to);
+                self.cluster.on_links_changed(false, None, from, to);
                 self.transport.cuts.push((from.clone(), to.clone()));
             }
             ScheduleStep::Heal(from, to) => {
                 let cut = self.transport.cuts.iter().position(|cut| cut.0 == *from && cut.1 == *to);
                 self.transport.cuts.remove(cut.ok_or("these links were not cut together")?);
-                self.cluster.links(true, None, from, to);
+                self.cluster.on_links_changed(true, None, from, to);
             }
             ScheduleStep::Choose(node, answer) => {
                 if let Choices::Scripted { script, .. } = self.cluster.choices(*node) {
@@ -380,7 +380,7 @@ impl ScriptedRun {
         self.up(node)?;
         if let Order::Transfer(successor) = order {
             successor.in_cluster(self.cluster.nodes())?;
-            self.cluster.narrate(|chronicle, now| chronicle.transfer_begins(now, node, successor, None));
+            self.cluster.narrate(|chronicle, now| chronicle.on_transfer_begun(now, node, successor, None));
         }
         let timer = self.nodes.timer_for(node, external::Event::Order(order), &mut self.transport);
         let timer = timer.ok_or("this protocol does not take that order")?;

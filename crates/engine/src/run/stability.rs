@@ -103,7 +103,7 @@ impl World<'_> {
     #[inline(never)]
     pub fn note_attempt(&mut self, client: ClientId, node: NodeId, attempt: u32) {
         let (moment, sent_by) = (self.moment(), self.clients.take_redirect(client));
-        self.transport.liveness.asks(client.index() as u32, node, sent_by, moment);
+        self.transport.liveness.on_attempt(client.index() as u32, node, sent_by, moment);
 
         // The members may have changed, so that the cluster needs a node that is gone. Its recovery then begins anew.
         if attempt > 1 && !self.still_suffices() {
@@ -138,7 +138,7 @@ impl World<'_> {
         }
 
         let (moment, finds) = (self.moment(), self.transport.liveness.finds());
-        self.transport.liveness.ended(ended, since, moment);
+        self.transport.liveness.on_ended(ended, since, moment);
         // This check is expensive, so it runs only after a failure.
         if self.transport.liveness.finds() > finds && !self.still_suffices() {
             self.transport.liveness.take_back(finds);

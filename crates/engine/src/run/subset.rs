@@ -133,7 +133,7 @@ impl AnySteps {
             for id in NodeId::all(self.script.nodes) {
                 run.nodes.start(id, &mut run.cluster, &mut run.transport);
             }
-            run.cluster.judge.watches.all_started();
+            run.cluster.judge.watches.on_all_started();
             for index in kept {
                 if run.cluster.judge.violation.is_some() {
                     break;

@@ -27,7 +27,7 @@ pub fn run_any(setup: &Setup, blueprint: Blueprint) -> AnyOutcome {
     };
 
     let ending = catch_panic(|| run.run(tells_story)).unwrap_or_else(|panic| {
-        run.world.cluster.panicked(panic);
+        run.world.cluster.on_panicked(panic);
         run.world.ending_so_far().unwrap_or(Ending::Completed)
     });
 

@@ -216,7 +216,7 @@ impl TimedTransport {
         let (moved, events) = self.timers[node.index()].retime(now, self.clocks[node.index()].clock);
         for (timer, at, sequence) in events {
             let key = self.queue.push_as(at, sequence, Event::Timer { node, timer });
-            self.timers[node.index()].queued(timer, key);
+            self.timers[node.index()].on_queued(timer, key);
         }
         moved
     }
@@ -241,12 +241,12 @@ impl TimedTransport {
     /// Returns whether a timer expires now that its event has left the queue.
     #[inline(always)]
     pub fn runs_out(&mut self, node: NodeId, timer: TimerId, key: Key, now: Nanos) -> bool {
-        match self.timers[node.index()].popped(timer, key, now) {
+        match self.timers[node.index()].on_popped(timer, key, now) {
             Popped::Fires => true,
             Popped::Stale => false,
             Popped::Moves(at, sequence) => {
                 let key = self.queue.push_as(at, sequence, Event::Timer { node, timer });
-                self.timers[node.index()].queued(timer, key);
+                self.timers[node.index()].on_queued(timer, key);
                 false
             }
         }
@@ -288,7 +288,7 @@ impl Transport for TimedTransport {
             None => return,
             Some(Leadership::Ends(term)) => {
                 if self.measures.is_busy(now) {
-                    self.measures.entered(term);
+                    self.measures.on_entered(term);
                 }
                 self.leads_no_more(node, now);
                 self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
@@ -302,16 +302,16 @@ impl Transport for TimedTransport {
         }
         self.highest = self.highest.max(term);
         if term == self.highest {
-            self.measures.leader(now, true);
+            self.measures.on_leader_known(now, true);
             if self.measures.is_busy(now) {
-                self.measures.elected(node);
+                self.measures.on_elected(node);
             }
         }
         self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
         self.retry_faults(now);
     }
 
-    fn resigned(&mut self, now: Nanos, node: NodeId) {
+    fn on_resigned(&mut self, now: Nanos, node: NodeId) {
         self.leads_no_more(node, now);
         self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
     }
@@ -333,7 +333,7 @@ impl Transport for TimedTransport {
         let clock = self.clocks[node.index()].clock;
         if let Some(due) = timers.set(id, length, now, clock, sequence) {
             let key = self.queue.push_as(due, sequence, Event::Timer { node, timer: id });
-            timers.queued(id, key);
+            timers.on_queued(id, key);
         }
         if clock.ppm() != 0 && after.max > Nanos::ZERO {
             self.credit(node, |node_fault| matches!(node_fault, NodeFault::Drifts(_) | NodeFault::Frozen));
@@ -348,7 +348,7 @@ impl Transport for TimedTransport {
         self.timers[node.index()].due(timer)
     }
 
-    fn crashed(&mut self, now: Nanos, node: NodeId, boot: u32, loss: Loss) {
+    fn on_crashed(&mut self, now: Nanos, node: NodeId, boot: u32, loss: Loss) {
         if loss.claimed > 0 {
             self.effective.extend(self.lying_syncs[node.index()].take());
         }
@@ -357,8 +357,8 @@ impl Transport for TimedTransport {
         self.forwarding.iter_mut().for_each(|forwarding| forwarding.on_crashed(node));
         self.disturbed = true;
         self.leads_no_more(node, now);
-        self.group_leaders.crashed(node);
-        self.doubts.crashed(now, node);
+        self.group_leaders.on_crashed(node);
+        self.doubts.on_crashed(now, node);
         self.blocked[node.index()] = None;
         self.crashed_nodes.push((node, self.pending_crashes[node.index()].map(|crash| crash.by)));
         if let Some(crash) = self.pending_crashes[node.index()].take() {

@@ -92,7 +92,7 @@ impl<'s> World<'s> {
         for id in NodeId::all(self.setup.nodes) {
             self.nodes.start(id, &mut self.cluster, &mut self.transport);
         }
-        self.cluster.judge.watches.all_started();
+        self.cluster.judge.watches.on_all_started();
 
         self.agenda.start(&mut self.transport);
         self.start_clients();

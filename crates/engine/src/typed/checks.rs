@@ -50,7 +50,7 @@ impl<F: FamilySpec> Checks<F> {
         }
     }
 
-    pub fn reconfigured(&mut self, id: NodeId, change: &str) {
+    pub fn on_reconfigured(&mut self, id: NodeId, change: &str) {
         self.oracle.reconfigured(id, change);
     }
 
@@ -123,11 +123,11 @@ impl<F: FamilySpec> Checks<F> {
 
     /// Observes the arrival of a request.
     #[inline(always)]
-    pub fn asked(&mut self, id: NodeId, request: RequestId, op: &F::Op, cluster: &mut Cluster) {
+    pub fn on_asked(&mut self, id: NodeId, request: RequestId, op: &F::Op, cluster: &mut Cluster) {
         if !F::reads_only(op) {
             // After this moment, the new attempt could explain an effect, or replace it.
             self.check_last_refusal(request, &mut cluster.judge.results);
-            self.refusals.arrived(id, request);
+            self.refusals.on_arrived(id, request);
         }
         self.observe(id, &Observed::Asked(request, op), cluster);
     }
@@ -166,11 +166,11 @@ impl<F: FamilySpec> Checks<F> {
             cluster.record_reply(id, request, shown);
         }
         if !was_made {
-            cluster.judge.unrequested(cluster.context(id), request);
+            cluster.judge.on_unrequested(cluster.context(id), request);
         }
 
         if matches!(outcome, Outcome::Refused(_) | Outcome::Redirect(_)) {
-            self.refusals.refused(id, request);
+            self.refusals.on_refused(id, request);
             self.check_last_refusal(request, &mut cluster.judge.results);
         }
 
@@ -203,16 +203,16 @@ impl<F: FamilySpec> Checks<F> {
     #[inline(never)]
     fn require(&mut self, id: NodeId, sent: Outgoing, fact: &F::Fact, by: Option<NodeId>, cluster: &mut Cluster) {
         if matches!(&self.last_required, Some((last, emitter)) if last == fact && *emitter == by) {
-            return cluster.judge.announced();
+            return cluster.judge.on_announced();
         }
         if !F::can_be_required(fact) {
-            return cluster.judge.untracked(cluster.context(id), sent, fact);
+            return cluster.judge.on_untracked(cluster.context(id), sent, fact);
         }
         if !cluster.judge.was_emitted(Digest::fingerprint(fact), by) {
-            return cluster.judge.unannounced(cluster.context(id), sent, fact, by);
+            return cluster.judge.on_unannounced(cluster.context(id), sent, fact, by);
         }
         self.last_required = Some((fact.clone(), by));
-        cluster.judge.announced();
+        cluster.judge.on_announced();
     }
 }
 

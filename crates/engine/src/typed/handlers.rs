@@ -87,7 +87,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         if cluster.is_recording() {
             cluster.record_request(id, request, &op);
         }
-        self.checks.asked(id, request, &op, cluster);
+        self.checks.on_asked(id, request, &op, cluster);
 
         let (node, mut cx) = self.enter(id, cluster);
         node.expect(IS_UP).on_request(request, op, &mut cx);
@@ -165,11 +165,11 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         {
             transport.on_failpoint(cluster.now);
         }
-        cluster.judge.handler_ended();
+        cluster.judge.on_handler_ended();
         let member = &mut self.members[id.index()];
         let may_lead = member.node.as_ref().is_none_or(|node| node.may_lead());
         if N::Family::HAS_LEADERS && std::mem::replace(&mut member.may_lead, may_lead) && !may_lead {
-            transport.resigned(cluster.now, id);
+            transport.on_resigned(cluster.now, id);
         }
         if cluster.chronicle.is_some() && !may_lead {
             cluster.narrate_follower(id);

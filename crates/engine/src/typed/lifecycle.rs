@@ -19,7 +19,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             self.checks.observe(id, &Observed::Restarted(id), cluster);
         }
         if self.members[id.index()].disk.damage_silently() {
-            cluster.judge.disk_lost(id, 0, 1);
+            cluster.judge.on_disk_lost(id, 0, 1);
             self.replay_facts(id, cluster);
         }
 
@@ -36,7 +36,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         // The node has recovered, so its disk drops the corrupted record and all later ones.
         if let Some(record) = corrupted {
             let lost = self.members[id.index()].disk.give_up_from(record);
-            cluster.judge.disk_lost(id, 0, lost);
+            cluster.judge.on_disk_lost(id, 0, lost);
             self.replay_facts(id, cluster);
         }
 
@@ -120,12 +120,12 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
 
         self.checks.observe(id, &Observed::Crashed(id), cluster);
         if loss.claimed > 0 {
-            cluster.judge.disk_lost(id, loss.claimed, 0);
+            cluster.judge.on_disk_lost(id, loss.claimed, 0);
             self.replay_facts(id, cluster);
         } else if N::FORGETS_FACTS {
             self.checks.observe(id, &Observed::Lost(id), cluster);
         }
-        transport.crashed(cluster.now, id, cluster.boot(id), loss);
+        transport.on_crashed(cluster.now, id, cluster.boot(id), loss);
     }
 
     /// Rebuilds the oracle's copy of the node's disk after the disk has lost durable records.

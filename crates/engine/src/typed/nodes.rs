@@ -108,7 +108,7 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         let member = &mut self.members[id.index()];
         member.stable = N::Stable::default();
         member.disk.empty();
-        cluster.disk_emptied(id);
+        cluster.on_disk_emptied(id);
         self.checks.observe(id, &Observed::Lost(id), cluster);
     }
 
@@ -116,8 +116,8 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         let member = &mut self.members[id.index()];
         let Ok(config) = self.settings.apply(member.config, change) else { return false };
         member.config = config;
-        cluster.configured(id, change);
-        self.checks.reconfigured(id, change);
+        cluster.on_configured(id, change);
+        self.checks.on_reconfigured(id, change);
         true
     }
 

@@ -33,14 +33,14 @@ impl Clients {
     }
 
     /// Handles the timeout of an attempt by asking the next node.
-    pub fn timed_out(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
+    pub fn on_timed_out(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
         let client = &self.clients[request.client.index()];
         let current = client.open.as_ref().is_some_and(|open| open.request == request && open.attempts == attempt);
         if !current {
             return ClientAction::Rest;
         }
         if self.is_connection(request.client) {
-            return self.connection_timed_out(request.client, now);
+            return self.on_connection_timed_out(request.client, now);
         }
 
         // A client that pauses after an answer has chosen its next node already.
@@ -51,7 +51,7 @@ impl Clients {
     }
 
     /// Retries an operation after a pause.
-    pub fn woken(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
+    pub fn on_woken(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
         let client = &self.clients[request.client.index()];
         match &client.open {
             Some(open) if open.request == request && open.attempts == attempt => {
@@ -90,7 +90,7 @@ impl Clients {
 
     /// Handles a reply that comes from the node `from`. The node `author` has made it, and `number` is its position
     /// among all replies of that node to this client.
-    pub fn answered(
+    pub fn on_answered(
         &mut self,
         request: RequestId,
         from: NodeId,

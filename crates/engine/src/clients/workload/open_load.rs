@@ -154,7 +154,7 @@ impl Clients {
     }
 
     /// Handles the timeout of a connection's attempt.
-    pub(super) fn connection_timed_out(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+    pub(super) fn on_connection_timed_out(&mut self, id: ClientId, now: Nanos) -> ClientAction {
         let client = &self.clients[id.index()];
         let open = client.open.as_ref().expect("only an open request times out");
         let (asked, asked_at, deadline) = (client.asks, open.asked_at, open.deadline);

@@ -89,7 +89,7 @@ impl Clients {
         }
         if self.settled_from.is_some_and(|from| open.begun >= from) {
             let client = &mut self.clients[id.index()];
-            if tour.ended(id, open.kind, stage, self.rotation.count) {
+            if tour.on_ended(id, open.kind, stage, self.rotation.count) {
                 client.take_turn(&self.rotation);
             }
             client.fresh_done = tour.is_over_for(id);

@@ -41,12 +41,12 @@ fn a_bound_client_asks_one_node_until_the_faults_end() {
     clients.begin(id, Nanos::ZERO);
     let (request, ..) = clients.attempt(id).unwrap();
     for outcome in [Outcome::Redirect(NodeId::new(1)), Outcome::Refused("no")] {
-        assert!(matches!(clients.answered(request, first, first, 1, outcome, Nanos::ZERO), ClientAction::AskAt(_)));
-        assert_eq!(clients.woken(request, clients.attempt(id).unwrap().2, Nanos::ZERO), ClientAction::Ask(first));
+        assert!(matches!(clients.on_answered(request, first, first, 1, outcome, Nanos::ZERO), ClientAction::AskAt(_)));
+        assert_eq!(clients.on_woken(request, clients.attempt(id).unwrap().2, Nanos::ZERO), ClientAction::Ask(first));
     }
-    assert_eq!(clients.timed_out(request, clients.attempt(id).unwrap().2, Nanos::ZERO), ClientAction::Ask(first));
+    assert_eq!(clients.on_timed_out(request, clients.attempt(id).unwrap().2, Nanos::ZERO), ClientAction::Ask(first));
     clients.end_faults(Nanos::ZERO, &[true; 3]);
-    let asks = clients.timed_out(request, clients.attempt(id).unwrap().2, Nanos::ZERO);
+    let asks = clients.on_timed_out(request, clients.attempt(id).unwrap().2, Nanos::ZERO);
     assert!(matches!(asks, ClientAction::Ask(node) if node != first));
 }
 
@@ -75,7 +75,7 @@ fn nodes_that_send_a_client_around_do_not_spin_with_it() {
     let ClientAction::Ask(first) = clients.begin(id, Nanos::ZERO) else { panic!("it has something to ask") };
     let second = NodeId::new(1 - first.index() as u32);
     let (request, ..) = clients.attempt(id).unwrap();
-    let mut redirect = |from, to| clients.answered(request, from, from, 1, Outcome::Redirect(to), Nanos::ZERO);
+    let mut redirect = |from, to| clients.on_answered(request, from, from, 1, Outcome::Redirect(to), Nanos::ZERO);
     assert_eq!(redirect(first, second), ClientAction::Ask(second));
     assert!(matches!(redirect(second, first), ClientAction::AskAt(at) if at > Nanos::ZERO));
     // A late reply from a node that the client no longer asks changes nothing.
@@ -98,7 +98,7 @@ fn only_an_operation_that_is_begun_after_the_faults_is_fresh() {
             clients.settle(end);
         }
         let node = clients.clients[0].asks;
-        clients.answered(request, node, node, 1, Outcome::Done(ReplyId(0)), done);
+        clients.on_answered(request, node, node, 1, Outcome::Done(ReplyId(0)), done);
     };
     do_one(&mut clients, Nanos::ZERO, Nanos::from_millis(10));
     do_one(&mut clients, Nanos::from_millis(20), Nanos::from_secs(2));

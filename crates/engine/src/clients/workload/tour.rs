@@ -58,7 +58,7 @@ impl Tour {
 
     /// Registers the end of a request that began in the settling phase. Clients ask `nodes` nodes in turn. Returns
     /// whether the client must leave a node that has served it.
-    pub fn ended<R>(&mut self, client: ClientId, kind: usize, stage: &Stage<R>, nodes: u32) -> bool {
+    pub fn on_ended<R>(&mut self, client: ClientId, kind: usize, stage: &Stage<R>, nodes: u32) -> bool {
         let is_served = matches!(stage, Stage::Ok(_));
         let is_first = is_served && self.unserved.remove(&kind).is_some();
         if let Some(failures) = self.unserved.get_mut(&kind) {

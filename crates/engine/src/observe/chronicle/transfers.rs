@@ -23,14 +23,14 @@ struct Campaign {
 }
 
 impl Chronicle {
-    pub fn transfer_begins(&mut self, now: Moment, leader: NodeId, successor: NodeId, timeout: Option<Nanos>) {
+    pub fn on_transfer_begun(&mut self, now: Moment, leader: NodeId, successor: NodeId, timeout: Option<Nanos>) {
         let deadline = timeout.map_or(Nanos(u64::MAX), |timeout| now.time + timeout);
         let transfer =
             Transfer { ordered: now, leader, successor, deadline, successor_is_paused: false, campaign: None };
         self.transfers.push(transfer);
     }
 
-    pub fn successor_is_paused(&mut self) {
+    pub fn on_successor_paused(&mut self) {
         self.transfers.last_mut().expect("a transfer has begun").successor_is_paused = true;
     }
 

@@ -33,7 +33,7 @@ impl LivenessMonitor {
     }
 
     /// Registers that a client asks a node. If a serving node has sent it there, the cluster answers for the time.
-    pub fn asks(&mut self, client: u32, node: NodeId, sent_by: Option<NodeId>, moment: Circumstances) {
+    pub fn on_attempt(&mut self, client: u32, node: NodeId, sent_by: Option<NodeId>, moment: Circumstances) {
         let Some(period) = self.period.as_ref().filter(|_| (client as usize) < self.searches.len()) else { return };
         let serves = |node: NodeId| period.serving[node.index()];
         let is_astray = !serves(node) && !sent_by.is_some_and(serves);
@@ -54,7 +54,7 @@ impl LivenessMonitor {
     }
 
     /// Checks the time that a client has waited so far, or until its operation completed.
-    pub fn waits(&mut self, wait: Wait, moment: Circumstances) {
+    pub fn on_wait(&mut self, wait: Wait, moment: Circumstances) {
         let (Some(bounds), Some(period), Some(serves)) = (&self.bounds, &self.period, self.serves_since(moment)) else {
             return;
         };
@@ -79,10 +79,10 @@ impl LivenessMonitor {
     }
 
     /// Registers the end of an operation. For a completed operation, `since` is the start of the client's waiting time.
-    pub fn ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Circumstances) {
+    pub fn on_ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Circumstances) {
         let Some(serves) = self.serves_since(moment) else { return };
         if let Some(since) = since {
-            self.waits(Wait { client: ended.client, since }, moment);
+            self.on_wait(Wait { client: ended.client, since }, moment);
             let lost = self.time_lost(ended.client, moment);
             self.searches[ended.client as usize] = Search::default();
             self.served[ended.client as usize] = true;

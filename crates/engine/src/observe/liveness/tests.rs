@@ -62,9 +62,9 @@ fn done(client: u32, begun: u64) -> Ended {
 #[test]
 fn a_wait_counts_from_when_the_protocol_has_recovered() {
     let mut liveness = liveness();
-    liveness.waits(wait(0, 0), at(1140, None));
+    liveness.on_wait(wait(0, 0), at(1140, None));
     assert_eq!((found(&liveness), liveness.longest_wait), (vec![], (ms(140), ms(140))));
-    liveness.waits(wait(1, 500), at(1141, None));
+    liveness.on_wait(wait(1, 500), at(1141, None));
     assert_eq!(found(&liveness), ["progress"]);
     let evidence = &liveness.found[PROGRESS].as_ref().unwrap().evidence;
     assert!(evidence.contains("completed no operation from 1.00s to 1.14s, although n1, n2 had been up"), "{evidence}");
@@ -74,11 +74,11 @@ fn a_wait_counts_from_when_the_protocol_has_recovered() {
 fn a_leader_among_the_undisturbed_shows_that_it_has() {
     let mut liveness = liveness();
     // The third node has a fault, so its leadership proves nothing.
-    liveness.waits(wait(0, 0), at(500, Some((2, 0))));
+    liveness.on_wait(wait(0, 0), at(500, Some((2, 0))));
     assert_eq!(found(&liveness), Vec::<&str>::new());
-    liveness.waits(wait(0, 0), at(340, Some((1, 200))));
+    liveness.on_wait(wait(0, 0), at(340, Some((1, 200))));
     assert_eq!(found(&liveness), Vec::<&str>::new());
-    liveness.waits(wait(0, 0), at(341, Some((1, 200))));
+    liveness.on_wait(wait(0, 0), at(341, Some((1, 200))));
     assert_eq!(found(&liveness), ["progress"]);
     assert!(liveness.found[PROGRESS].as_ref().unwrap().evidence.contains("n2 had led since 200ms"));
 }
@@ -89,11 +89,11 @@ fn a_client_that_was_served_waits_no_longer_than_the_protocol_takes() {
     let mut liveness = of(PACE);
     liveness.begin(period(0, &[true; 3]), at(0, None));
     let led = Some((0, 0));
-    liveness.ended(done(0, 0), Some(ms(0)), at(120, led));
+    liveness.on_ended(done(0, 0), Some(ms(0)), at(120, led));
     assert_eq!(found(&liveness), Vec::<&str>::new());
-    liveness.waits(wait(1, 120), at(221, led));
+    liveness.on_wait(wait(1, 120), at(221, led));
     assert_eq!(found(&liveness), Vec::<&str>::new(), "it may still ask a node that was silent before");
-    liveness.waits(wait(0, 120), at(221, led));
+    liveness.on_wait(wait(0, 120), at(221, led));
     assert_eq!(found(&liveness), ["progress"]);
 }
 
@@ -112,13 +112,13 @@ fn only_attempts_at_nodes_that_cannot_serve_extend_a_wait() {
         [(silent, None, vec![]), (serving, None, vec!["progress"]), (silent, Some(serving), vec!["progress"])]
     {
         let mut liveness = liveness();
-        liveness.asks(0, node, sent_by, at(1000, None));
-        liveness.asks(0, serving, None, at(1040, None));
-        liveness.ended(done(0, 1040), Some(ms(1000)), at(1180, None));
+        liveness.on_attempt(0, node, sent_by, at(1000, None));
+        liveness.on_attempt(0, serving, None, at(1040, None));
+        liveness.on_ended(done(0, 1040), Some(ms(1000)), at(1180, None));
         assert_eq!(found(&liveness), expected);
 
         // The next wait has the usual limit again.
-        liveness.waits(wait(0, 1180), at(1321, None));
+        liveness.on_wait(wait(0, 1180), at(1321, None));
         assert_eq!(found(&liveness), ["progress"]);
     }
 }
@@ -130,11 +130,11 @@ fn a_kind_that_is_given_up_again_and_again_is_starved() {
     let ended = |begun, done, kind| Ended { client: 0, kind, begun: ms(begun), done };
     for round in 0..7 {
         let begun = 2000 + round * 50;
-        liveness.ended(ended(begun, false, 1), None, at(begun + 50, None));
-        liveness.ended(ended(begun, true, 0), None, at(begun + 50, None));
+        liveness.on_ended(ended(begun, false, 1), None, at(begun + 50, None));
+        liveness.on_ended(ended(begun, true, 0), None, at(begun + 50, None));
     }
     assert_eq!(found(&liveness), Vec::<&str>::new());
-    liveness.ended(ended(2350, false, 1), None, at(2381, None));
+    liveness.on_ended(ended(2350, false, 1), None, at(2381, None));
     assert_eq!(found(&liveness), ["every-kind-served"]);
     assert!(liveness.found[EVERY_KIND_SERVED].as_ref().unwrap().evidence.contains("8 operations `put`"));
 }
@@ -148,7 +148,7 @@ fn clients_that_always_wait_are_found_out_by_their_average() {
     for round in 0..100 {
         let begun = round * 80;
         for client in 0..2 {
-            liveness.ended(done(client, begun), Some(ms(begun)), at(begun + 80, Some((0, 0))));
+            liveness.on_ended(done(client, begun), Some(ms(begun)), at(begun + 80, Some((0, 0))));
             operations += 1;
         }
         if liveness.finds() > 0 {
@@ -164,7 +164,7 @@ fn clients_that_always_wait_are_found_out_by_their_average() {
     liveness.begin(period(8000, &[true; 3]), at(8000, None));
     for round in 0..1000 {
         let begun = 8000 + round * 40;
-        liveness.ended(done(0, begun), Some(ms(begun)), at(begun + 40, Some((0, 0))));
+        liveness.on_ended(done(0, begun), Some(ms(begun)), at(begun + 40, Some((0, 0))));
     }
     assert_eq!(found(&liveness), Vec::<&str>::new());
     assert!(liveness.checked[THROUGHPUT] > 900);
@@ -212,7 +212,7 @@ fn a_leader_that_all_have_heard_leads_on() {
 #[test]
 fn findings_are_taken_back() {
     let mut liveness = liveness();
-    liveness.waits(wait(0, 0), at(2000, None));
+    liveness.on_wait(wait(0, 0), at(2000, None));
     let finds = liveness.finds();
     liveness.note_leader(at(2000, Some((0, 2000))));
     assert_eq!(found(&liveness), ["progress", "leader-elected"]);
@@ -261,14 +261,14 @@ fn what_is_set_in_motion_must_come_about() {
 fn a_check_counts_once_the_calm_has_lasted_longer_than_its_bound() {
     let mut liveness = liveness();
     for now in [900, 1000, 1140] {
-        liveness.waits(wait(0, 0), at(now, None));
-        liveness.ended(done(0, 1000), None, at(now, None));
+        liveness.on_wait(wait(0, 0), at(now, None));
+        liveness.on_ended(done(0, 1000), None, at(now, None));
     }
     assert_eq!((liveness.counts(), liveness.longest()), (vec![], None));
-    liveness.waits(wait(0, 1090), at(1141, None));
-    liveness.ended(done(0, 1000), None, at(1190, None));
+    liveness.on_wait(wait(0, 1090), at(1141, None));
+    liveness.on_ended(done(0, 1000), None, at(1190, None));
     assert_eq!(liveness.counts(), [("progress", 1)]);
-    liveness.ended(done(0, 1000), None, at(1191, None));
+    liveness.on_ended(done(0, 1000), None, at(1191, None));
     assert_eq!(liveness.counts(), [("progress", 1), ("every-kind-served", 1)]);
     assert!(liveness.longest().is_some());
     liveness.begin(period(2000, &[true; 3]), at(2000, None));

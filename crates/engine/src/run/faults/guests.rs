@@ -15,7 +15,7 @@ pub fn send_request(world: &mut World, by: usize, nodes: &[NodeId]) {
 
     let (_, op, _) = world.clients.attempt(guest).expect("the guest has just begun");
     let text = world.of_clients(|clients| format!("{guest} asks {node} for `{}`", clients.operations.op_text(op)));
-    world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
+    world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text));
     world.perform(guest, action);
     world.transport.effective.push(by);
 }

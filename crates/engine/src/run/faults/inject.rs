@@ -57,7 +57,7 @@ impl Injector {
             FaultEvent::Strobe { planned } => node_faults::strobe(world, planned),
             // After the end of the faults, the remaining faults belong to nodes that do not heal.
             _ if world.agenda.is_closed() => {}
-            FaultEvent::Swizzle { planned, node, gone } => link_faults::swizzled(world, planned, node, gone),
+            FaultEvent::Swizzle { planned, node, gone } => link_faults::on_swizzle(world, planned, node, gone),
             FaultEvent::Quiet { until } => self.begin_quiet_period(world, until),
             FaultEvent::End { planned } => self.end(world, planned),
             FaultEvent::Restart { node, boot } if boot == world.cluster.boot(node) => self.on_crash_ended(world, node),
@@ -212,7 +212,7 @@ impl Injector {
 
         self.blockade.on_ended(world, planned);
         self.machines.release(world, planned);
-        world.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));
+        world.cluster.narrate(|chronicle, now| chronicle.on_fault_ended(now, planned));
 
         let healed = world.transport.network.heal_where(|cut| cut.by == planned);
         link_faults::on_healed(world, healed);
@@ -247,7 +247,7 @@ fn narrate_trigger(world: &mut World, planned: usize) {
             None => String::new(),
         };
         let text = || format!("{emitter} has emitted {fact}{when}, which triggers `{}`", fault.headline());
-        world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
+        world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text()));
     }
 }
 

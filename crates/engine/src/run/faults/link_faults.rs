@@ -13,7 +13,7 @@ pub fn cut(world: &mut World, by: usize, links: Links, nodes: &[NodeId]) {
         return swizzle(world, by, windows);
     }
     for (from, to) in links.ends(world.members, nodes) {
-        world.cluster.links(false, Some(by), &from, &to);
+        world.cluster.on_links_changed(false, Some(by), &from, &to);
         world.transport.network.cut(Cut::new(by, from, to));
     }
 }
@@ -36,7 +36,7 @@ fn swizzle(world: &mut World, planned: usize, windows: &[(NodeId, Nanos, Nanos)]
 }
 
 /// Isolates or reconnects one node of a swizzle.
-pub fn swizzled(world: &mut World, by: usize, node: NodeId, gone: bool) {
+pub fn on_swizzle(world: &mut World, by: usize, node: NodeId, gone: bool) {
     // A repair or a quiet period can end a swizzle while its events are still queued.
     if world.agenda.was_cut_short(by) {
         return;
@@ -46,7 +46,7 @@ pub fn swizzled(world: &mut World, by: usize, node: NodeId, gone: bool) {
     for (from, to) in links_around(world.members, &[node], true, true) {
         match (cuts, gone) {
             (true, true) => {
-                world.cluster.links(false, Some(by), &from, &to);
+                world.cluster.on_links_changed(false, Some(by), &from, &to);
                 world.transport.network.cut(Cut { around: Some(node), ..Cut::new(by, from, to) });
             }
             (true, false) => {
@@ -84,7 +84,7 @@ pub fn heal_one_way(
         // The other links stay cut until their occurrence ends.
         for (from, to) in [(other_senders, to), (freed, other_receivers)] {
             if !from.is_empty() && !to.is_empty() {
-                world.cluster.links(false, Some(by), &from, &to);
+                world.cluster.on_links_changed(false, Some(by), &from, &to);
                 world.transport.network.cut(Cut { around, ..Cut::new(by, from, to) });
             }
         }
@@ -94,7 +94,7 @@ pub fn heal_one_way(
 
 pub fn on_healed(world: &mut World, cuts: Vec<Cut>) {
     for cut in cuts {
-        world.cluster.links(true, Some(cut.by), &cut.from, &cut.to);
+        world.cluster.on_links_changed(true, Some(cut.by), &cut.from, &cut.to);
     }
 }
 
@@ -103,7 +103,9 @@ pub fn cut_clients(world: &mut World, by: usize, links: &mut Links) {
     let Links::Named(shape, _) = links else { return };
     if shape.parties().iter().any(|(party, _)| party.is_of_clients()) {
         world.cluster.note_period(None, true, || format!("partition {shape}"));
-        world.cluster.narrate(|chronicle, now| chronicle.fault_begins(now, by, format!("the partition {shape} holds")));
+        world
+            .cluster
+            .narrate(|chronicle, now| chronicle.on_fault_begun(now, by, format!("the partition {shape} holds")));
     }
 
     let nodes = |parties: &[Party]| parties.iter().filter_map(Party::node).collect::<Vec<_>>();
@@ -140,7 +142,7 @@ pub fn narrate(world: &mut World, planned: usize, action: &Action, nodes: &[Node
     };
 
     world.cluster.narrate(|chronicle, now| match (action, &fault.kind) {
-        (Action::Hold(links), _) => chronicle.fault_begins(now, planned, format!("{} are held up", named(links))),
+        (Action::Hold(links), _) => chronicle.on_fault_begun(now, planned, format!("{} are held up", named(links))),
         (Action::Degrade(links), Kind::Degrade(degrade)) => {
             let links = links.as_ref().map_or("all links between nodes".to_owned(), named);
             let changes = degrade.network.changes_in_words();
@@ -148,7 +150,7 @@ pub fn narrate(world: &mut World, planned: usize, action: &Action, nodes: &[Node
                 true => String::new(),
                 false => format!(", only for {}", some_of(&degrade.messages)),
             };
-            chronicle.fault_begins(now, planned, format!("{links} are degraded ({changes}{kinds})"));
+            chronicle.on_fault_begun(now, planned, format!("{links} are degraded ({changes}{kinds})"));
         }
         _ => {}
     });

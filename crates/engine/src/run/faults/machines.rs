@@ -79,7 +79,7 @@ impl Machines {
             (None, Order::Damage { files, .. }) => format!("gets damage to `{files}`"),
             (None, Order::Transfer(_)) => unreachable!("a machine does not lead"),
         };
-        world.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} {text}")));
+        world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, format!("{node} {text}")));
         world.cluster.note_fault(Some(node), || text);
 
         if let Order::Damage { files, .. } = order {

@@ -58,7 +58,7 @@ impl Membership {
 
         if let Err(why) = world.nodes.check_change(&change) {
             let text = format!("the members cannot become {{{names}}}: {why}");
-            return world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
+            return world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text));
         }
         let all = NodeId::all(world.setup.nodes);
         let unaware: Vec<NodeId> = all.filter(|node| world.nodes.would_change(*node, &change)).collect();
@@ -71,7 +71,7 @@ impl Membership {
         self.outside = NodeId::all(world.members).filter(|node| !members.contains(node)).collect();
 
         let text = format!("the administrator wants the members {{{names}}}");
-        world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
+        world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text));
         for node in unaware {
             world.nodes.configure(node, &change, &mut world.cluster);
         }

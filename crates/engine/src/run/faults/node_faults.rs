@@ -37,7 +37,7 @@ pub fn begin(world: &mut World, disks: &mut Disks, by: usize, nodes: &[NodeId], 
     }
 
     if !affected.is_empty() {
-        world.cluster.narrate(|chronicle, now| chronicle.fault_begins(now, by, node_fault.describe(&affected)));
+        world.cluster.narrate(|chronicle, now| chronicle.on_fault_begun(now, by, node_fault.describe(&affected)));
     }
     if let Some(period) = strobe_period(world, by) {
         world.transport.schedule(world.cluster.now + period, FaultEvent::Strobe { planned: by });
@@ -84,7 +84,7 @@ pub fn time_out(world: &mut World, by: usize, node: NodeId) {
     world.transport.active_faults.add(by, node, NodeFault::Jumped(amount));
     touch_clock(world, node, by, |wrong, now| wrong.shift(now, amount));
     let text = || format!("{node} times out {} early", left.rounded());
-    world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
+    world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text()));
 }
 
 /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
@@ -148,7 +148,7 @@ pub fn set_clock_right(world: &mut World, id: NodeId) {
 pub fn plant(world: &mut World, by: usize, nodes: &[NodeId], bugs: &[String]) {
     let bugs = if bugs.is_empty() { "none".to_owned() } else { bugs.join(", ") };
     let text = format!("the planted bugs of {} are now: {bugs}", some_of(nodes));
-    world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
+    world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text));
 
     let change = Value::Object(world.agenda.declared(by).change_of_config(None)).to_string();
     for &node in nodes {

@@ -151,7 +151,7 @@ impl Injector {
 
             // The occurrence goes on at its other nodes.
             world.cluster.note_fault(Some(node), || "runs again".to_owned());
-            world.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} runs again")));
+            world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, format!("{node} runs again")));
             let ended = world.transport.active_faults.end(by, |affected| affected == node);
             node_faults::restore(world, ended);
         }

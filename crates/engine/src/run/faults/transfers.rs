@@ -12,7 +12,7 @@ pub fn transfer(world: &mut World, by: usize, successor: NodeId) {
     let Some(leader) = world.leader() else { return fail(world, successor, "no node leads") };
     if leader == successor {
         let text = || format!("{successor} already leads, so it needs no transfer");
-        return world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
+        return world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text()));
     }
     if world.transport.active_faults.paused(leader).is_some() {
         return fail(world, successor, &format!("the leader {leader} is paused"));
@@ -21,9 +21,9 @@ pub fn transfer(world: &mut World, by: usize, successor: NodeId) {
         return fail(world, successor, "it is not a voter");
     }
 
-    world.cluster.narrate(|chronicle, now| chronicle.transfer_begins(now, leader, successor, Some(timeout)));
+    world.cluster.narrate(|chronicle, now| chronicle.on_transfer_begun(now, leader, successor, Some(timeout)));
     if world.transport.active_faults.paused(successor).is_some() {
-        world.cluster.narrate(|chronicle, _| chronicle.successor_is_paused());
+        world.cluster.narrate(|chronicle, _| chronicle.on_successor_paused());
     }
     if world.notify(leader, Event::Order(Order::Transfer(successor))) {
         world.transport.effective.push(by);
@@ -32,6 +32,6 @@ pub fn transfer(world: &mut World, by: usize, successor: NodeId) {
 
 fn fail(world: &mut World, successor: NodeId, why: &str) {
     let text = || format!("the transfer of leadership to {successor} fails: {why}");
-    world.cluster.narrate(|chronicle, now| chronicle.strikes(now, text()));
+    world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, text()));
     world.cluster.note_fault(None, text);
 }

@@ -172,7 +172,7 @@ impl World<'_> {
         self.clients.wait_for_walk();
         self.clients.has_copies |= self.walk_repeats_requests();
 
-        self.cluster.narrate(|chronicle, now| chronicle.strikes(now, beginning(rules)));
+        self.cluster.narrate(|chronicle, now| chronicle.on_strike(now, beginning(rules)));
     }
 
     /// Ends the walk if it is this occurrence, or whichever it is.
@@ -190,7 +190,7 @@ impl World<'_> {
             }
         }
         if occurrence.is_some() {
-            self.cluster.narrate(|chronicle, now| chronicle.strikes(now, "the walk ends".to_owned()));
+            self.cluster.narrate(|chronicle, now| chronicle.on_strike(now, "the walk ends".to_owned()));
         }
     }
 

@@ -77,7 +77,7 @@ impl TimedRun<'_> {
             // Only the panic of a handler resembles the end of a process. Any other ends the run.
             let node = self.world.cluster.actor;
             let is_in_handler = matches!(self.world.cluster.running, Running::Node) && self.world.cluster.is_up(node);
-            self.world.cluster.panicked(panic);
+            self.world.cluster.on_panicked(panic);
             if !is_in_handler {
                 return self.world.ending_so_far();
             }

@@ -72,7 +72,7 @@ impl Recovery {
         let outside = self.outside(world, faults);
         let (on_links, on_nodes) = (faults.lasting.occurrences(), &world.transport.active_faults);
         let lasts = |by| on_links.contains(&by) || on_nodes.nodes_of(by).next().is_some();
-        world.cluster.narrate(|chronicle, now| chronicle.settles(now, lasts, &outside));
+        world.cluster.narrate(|chronicle, now| chronicle.on_settling(now, lasts, &outside));
     }
 
     /// Heals the links, and then disconnects the nodes that do not heal.
@@ -90,7 +90,7 @@ impl Recovery {
                 continue;
             }
             for (to, from) in links_around(world.setup.nodes, &[outside], true, true) {
-                world.cluster.links(false, Some(SILENCE), &from, &to);
+                world.cluster.on_links_changed(false, Some(SILENCE), &from, &to);
                 world.transport.network.cut(Cut { effective: true, ..Cut::new(SILENCE, from, to) });
             }
         }

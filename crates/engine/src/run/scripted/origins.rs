@@ -53,7 +53,7 @@ impl Origins {
         self.step = step;
     }
 
-    pub fn sent(&mut self, channel: Channel, number: u64) {
+    pub fn on_sent(&mut self, channel: Channel, number: u64) {
         let made = self.next(number);
         self.messages.entry(channel).or_default().push(made);
     }

@@ -119,7 +119,7 @@ impl Transport for ScriptedTransport {
         let sent = self.in_flight.entry(channel).or_default();
         sent.push(Some(Envelope { from, to, number: *carried, message: id }));
         if let Some(origins) = &mut self.origins {
-            origins.sent(channel, sent.len() as u64);
+            origins.on_sent(channel, sent.len() as u64);
         }
         if let Some(undelivered) = &mut self.undelivered {
             undelivered.push_back((channel, sent.len() as u64));
@@ -133,7 +133,7 @@ impl Transport for ScriptedTransport {
     }
 
     fn reply(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
-        self.clients.replied(now, node, request, outcome);
+        self.clients.on_replied(now, node, request, outcome);
     }
 
     fn fact(&mut self, _: Nanos, _: NodeId, _: &Meaning) {}
@@ -161,7 +161,7 @@ impl Transport for ScriptedTransport {
         self.timers[node.index()].remove(&self.known_timers[node.index()][timer.0 as usize].name);
     }
 
-    fn crashed(&mut self, _: Nanos, node: NodeId, _: u32, _: Loss) {
+    fn on_crashed(&mut self, _: Nanos, node: NodeId, _: u32, _: Loss) {
         self.timers[node.index()].clear();
     }
 

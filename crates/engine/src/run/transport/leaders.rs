@@ -49,7 +49,7 @@ impl TimedTransport {
             self.disturbed |= self.is_ignored(node) && self.network.cuts_any();
             self.leads[node.index()] = 0;
             if self.leader().is_none() {
-                self.measures.leader(now, false);
+                self.measures.on_leader_known(now, false);
                 if self.terms_can_fall {
                     self.fall_back(now);
                 }
@@ -62,7 +62,7 @@ impl TimedTransport {
         self.highest = self.leads.iter().copied().max().unwrap_or(0);
         if self.highest > 0 {
             self.led_since = Some(now);
-            self.measures.leader(now, true);
+            self.measures.on_leader_known(now, true);
             self.retry_faults(now);
         }
     }

@@ -68,7 +68,7 @@ impl Injector {
         let lasts =
             if let Window::For(length) = length { format!(", for {}", length.rounded()) } else { String::new() };
         let text = format!("reaches a failpoint: {}{lasts}", strike.describe());
-        world.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} {text}")));
+        world.cluster.narrate(|chronicle, now| chronicle.on_strike(now, format!("{node} {text}")));
         world.cluster.note_fault(Some(node), || text);
         self.machines.note_strike(world, by, true);
         world.transport.effective.push(by);
