@@ -2,6 +2,7 @@
 
 mod dependencies;
 mod documents;
+mod folders;
 mod released;
 mod stages;
 

@@ -4,22 +4,24 @@
 //! random set of them (Groce et al. 2012, "Swarm testing"). Each property has its own random stream. It depends only on
 //! the seed and the name of the property, so a new feature changes no other draw.
 
-mod conditions;
-mod features;
-mod life_cycle;
-pub(crate) mod scale;
+pub(crate) mod conditions;
+pub mod exercised;
+pub(crate) mod features;
+pub(crate) mod life_cycle;
 
-use crate::plan::WALK;
-use crate::{
-    Divergence, Finished, Problem, Runnable, Scenario, ScenarioError, Seeded, apply_override, apply_value, full_path,
-    set_value,
-};
+use crate::judge::outcome::{Divergence, Finished};
+use crate::load::aliases::full_path;
+use crate::load::overlay::{apply_override, apply_value, set_value};
+use crate::load::scenario::Scenario;
+use crate::protocol::plan::WALK;
+use crate::protocol::scale::Scale;
+use crate::run::runnable::{Runnable, Seeded};
+use crate::text::problem::{Problem, ScenarioError};
 use conditions::network;
 use features::Selection;
-use scale::Scale;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::actor::Usage;
-use splitbrain_core::node::{Digest, Feature, Nanos, Purpose, Span, Stream};
+use splitbrain_core::node::{Digest, Feature, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
 use std::hash::Hasher;
 use std::sync::Arc;
@@ -203,7 +205,7 @@ impl Swarm {
         scenario["workload"].as_object_mut()?.retain(|key, _| key != "once" && !drops_load(key));
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         if self.plain.harness().design.is_some() {
-            crate::design::chosen_keys(self.plain.scenario())
+            crate::load::design::chosen_keys(self.plain.scenario())
                 .into_iter()
                 .try_for_each(|(key, value)| set(key, value))?;
         }
@@ -327,10 +329,6 @@ fn with(scenario: &Scenario, path: &str, value: &Value) -> Result<Scenario, Stri
 /// Returns the first problem of a scenario.
 fn why(error: ScenarioError) -> String {
     error.problems.first().map_or(String::new(), ToString::to_string)
-}
-
-fn part(time: Nanos, divisor: u64) -> Nanos {
-    Nanos(time.0 / divisor)
 }
 
 /// The random numbers of one attempt.

@@ -1,6 +1,8 @@
 //! The checks of a scenario that do not depend on its protocol.
 
-use crate::{Problem, RunConfig, ScenarioFile, SyncTime};
+use crate::file::delays::SyncTime;
+use crate::file::scenario_file::{RunConfig, ScenarioFile};
+use crate::text::problem::Problem;
 use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::Shape;
@@ -16,7 +18,7 @@ const KEYS_MAX: u32 = 1_000_000;
 const OWN_FAULTS: &str = "cannot be combined with `schedule`, which contains its own faults";
 
 /// Returns all errors that do not depend on the protocol, apart from those in faults.
-pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
+pub(crate) fn check(file: &ScenarioFile) -> Vec<Problem> {
     let mut found = Vec::new();
     let mut bad = |key: &str, message: String| found.push(Problem::at(key, message));
     if file.nodes == 0 || file.nodes > NODES_MAX {
@@ -29,7 +31,7 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
         bad("expect.holds", "the list is empty, so nothing would be checked: use `all` for every invariant".to_owned());
     }
     if let SyncTime::Drawn(delay) = &file.disk.sync
-        && let Err(problem) = crate::network::check_latency(delay, "disk.sync")
+        && let Err(problem) = crate::file::network::check_latency(delay, "disk.sync")
     {
         bad(&problem.key, problem.message);
     }
@@ -43,7 +45,7 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
         check_changes(file, &mut found);
         check_workload(&file.workload, &mut found);
         check_bounds(file, &mut found);
-        found.extend(crate::regions::problems(file));
+        found.extend(crate::file::regions::problems(file));
         return found;
     };
     if schedule.is_empty() {

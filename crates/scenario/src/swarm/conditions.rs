@@ -1,7 +1,8 @@
 //! Draws the clients, the network and the disks of a variant.
 
-use super::{Draws, Swarm, merge, part};
-use crate::apply_override;
+use crate::load::overlay::apply_override;
+use crate::protocol::scale::part;
+use crate::swarm::{Draws, Swarm, merge};
 use serde_json::{Value, json};
 use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Chance, Nanos, Span};

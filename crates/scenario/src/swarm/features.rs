@@ -1,7 +1,7 @@
 //! Selects the features of a variant.
 
-use super::{Draws, Swarm, merge};
-use crate::plan::{DEAD_NODE, EPISODES, WALK, grammar};
+use crate::protocol::plan::{DEAD_NODE, EPISODES, WALK, grammar};
+use crate::swarm::{Draws, Swarm, merge};
 use serde_json::{Map, Value};
 use splitbrain_core::node::Feature;
 use splitbrain_engine::faults::declared::Target;
@@ -93,7 +93,7 @@ impl Swarm {
         let paths = overridden.chain(self.scenario.file.swarm.keys().map(String::as_str));
         // Every seed asks this for every feature, and few have one of these parts.
         ["expect", "node_config", "network"].iter().any(|part| parts.get(part).is_some())
-            && paths.map(crate::full_path).any(conflicts)
+            && paths.map(crate::load::aliases::full_path).any(conflicts)
     }
 
     /// Returns whether a variant has this feature. Some variants have few features and others most of them, so that

@@ -1,9 +1,11 @@
 //! Gives variants an end state. Changes that never stop can hide a stall, because the next one ends it.
 
-use super::{Draws, Swarm, merge, part};
-use crate::plan::grammar::Episodes;
-use crate::plan::{DEAD_NODE, EPISODES, QUICK_PACE, WALK};
-use crate::{apply_override, full_path};
+use crate::load::aliases::full_path;
+use crate::load::overlay::apply_override;
+use crate::protocol::plan::grammar::Episodes;
+use crate::protocol::plan::{DEAD_NODE, EPISODES, QUICK_PACE, WALK};
+use crate::protocol::scale::part;
+use crate::swarm::{Draws, Swarm, merge};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Feature, Nanos, Span};
