@@ -64,7 +64,7 @@ jobs:
           - slow verdicts servers pages clusters
           - clean libraries programs disks instructions packages
           - campaigns mistakes openraft
-          - networks
+          - presets networks
           - debian release
     steps:
       - uses: actions/checkout@v5

@@ -1,6 +1,6 @@
 """Compares the predictions of the simulator with Linux and real servers. docs/real-networks.md has the results.
 
-usage, as root: compare.py PROGRAM FOLDER [known | first-test-set | test-set | predictions]
+usage, as root: compare.py PROGRAM FOLDER [known | tuning-set | test-set | predictions]
 
 It fails for a new miss, and for a known one that has grown.
 
@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import predict
-from conditions import FIRST_TEST_SET, KNOWN, KNOWN_MISSES, TEST_SET, name
+from conditions import KNOWN, KNOWN_MISSES, TEST_SET, TUNING_SET, name
 
 # A trial mostly waits, so several can share the processors. The calm time before each shows what that costs.
 TRIALS_AT_ONCE = 4
@@ -124,8 +124,8 @@ def main(program, folder, which):
     Path(folder).mkdir(parents=True, exist_ok=True)
     if which == "known":
         return compare(program, Path(folder), KNOWN, points=10) > 0
-    if which == "first-test-set":
-        return compare(program, Path(folder), FIRST_TEST_SET, points=15) > 0
+    if which == "tuning-set":
+        return compare(program, Path(folder), TUNING_SET, points=15) > 0
     if which == "test-set":
         return compare(program, Path(folder), TEST_SET, points=15) > 0
 

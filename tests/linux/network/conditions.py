@@ -1,6 +1,6 @@
 """What is compared.
 
-The model was built with `KNOWN` in view, corrected with `FIRST_TEST_SET`, and never saw `TEST_SET`.
+The model was built with `KNOWN` in view, corrected with `TUNING_SET`, and never saw `TEST_SET`.
 """
 
 USUAL = {"members": 3, "rate": 20, "loss": 0, "fault": None, "timeout": 1, "congestion": "reno", "round_trip_ms": 0}
@@ -21,22 +21,28 @@ KNOWN = [
     *(condition("etcd", fault=fault, timeout=timeout) for fault in ["kill", "isolate"] for timeout in [1, 5]),
 ]
 
-FIRST_TEST_SET = [
+TUNING_SET = [
     condition("etcd", loss=20, congestion="cubic"),
     condition("etcd", loss=20, rate=100),
     condition("etcd", loss=25, rate=5),
     condition("etcd", loss=20, members=5),
     condition("etcd", loss=15, round_trip_ms=40),
     condition("nats", loss=20),
-]
-
-TEST_SET = [
     condition("etcd", loss=15, rate=50),
     condition("etcd", loss=20, members=7),
     condition("etcd", loss=25, members=5, congestion="cubic"),
     condition("etcd", loss=20, rate=10, round_trip_ms=80),
     condition("nats", loss=30),
     condition("nats", loss=25, rate=50, members=5),
+]
+
+TEST_SET = [
+    condition("etcd", loss=12, rate=40, members=5),
+    condition("etcd", loss=25, round_trip_ms=20),
+    condition("etcd", loss=18, rate=10, members=7),
+    condition("etcd", loss=22, rate=30, congestion="cubic"),
+    condition("nats", loss=35, rate=10),
+    condition("nats", loss=25, members=5, round_trip_ms=40),
 ]
 
 # The predictions that miss their target, with the figure that docs/real-networks.md records: the distance of the share

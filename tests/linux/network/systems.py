@@ -8,6 +8,8 @@ from lab import address
 
 class Etcd:
     port = 2379
+    # After a timeout, the next answer on a connection of HTTP would be that of the old request.
+    keeps_connections = False
 
     @staticmethod
     def command(member, members, folder):
@@ -46,9 +48,10 @@ class Etcd:
 
 class Nats:
     port = 4222
+    keeps_connections = True
 
     def __init__(self):
-        self.inboxes = {}
+        self.inboxes, self.requests = {}, 0
 
     @staticmethod
     def command(member, members, folder):
@@ -61,12 +64,13 @@ class Nats:
         # The other servers must know of an inbox before a reply can reach it, so one wildcard covers all of a server.
         reader, writer = connection
         server = json.loads((await reader.readline()).removeprefix(b"INFO "))["server_name"]
-        self.inboxes[writer] = f"inbox.{server}.{len(self.inboxes)}"
+        self.inboxes[writer] = f"inbox.{server}"
         writer.write(f'CONNECT {{"verbose": false}}\r\nSUB inbox.{server}.* 1\r\n'.encode())
 
     async def request(self, connection, subject, body):
         reader, writer = connection
-        inbox = self.inboxes[writer]
+        self.requests += 1
+        inbox = f"{self.inboxes[writer]}.{self.requests}"
         writer.write(f"PUB {subject} {inbox} {len(body)}\r\n{body}\r\n".encode())
         while True:
             words = (await reader.readuntil(b"\r\n")).decode().split()

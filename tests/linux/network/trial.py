@@ -36,10 +36,17 @@ class Clients:
         return connection
 
     async def use(self, member, action):
-        """Returns the result of an action on a connection. Only a connection that has worked is used again."""
+        """Returns the result of an action on a connection. One that has failed is not used again."""
         connection = await self.connect(member)
         try:
             result = await action(connection)
+        except asyncio.CancelledError:
+            # NATS announces each new connection to the other servers, so failures would feed themselves.
+            if self.system.keeps_connections:
+                self.idle[member].append(connection)
+            else:
+                connection[1].close()
+            raise
         except BaseException:
             connection[1].close()
             raise
@@ -98,6 +105,9 @@ async def of_cluster(lab, condition, turn, folder):
     await until_it_works(clients, 0, lambda connection: system.prepare(connection, members))
     for member in range(members):
         await until_it_works(clients, member, system.write)
+        if system.keeps_connections:
+            pool = [await clients.connect(member) for _ in range(rate + 5)]
+            clients.idle[member] += pool
     calm = [latency for _, latency in await clients.load(rate, 2)]
 
     if not condition["fault"]:

@@ -12,6 +12,15 @@ use splitbrain_core::spec::story::some_of;
 
 /// Begins a fault at each of the nodes.
 pub fn begin(world: &mut World, disks: &mut Disks, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
+    let goes_unnoticed = match node_fault {
+        NodeFault::Offset(_) | NodeFault::Jumped(_) | NodeFault::Strobes { .. } => world.harness.has_monotonic_clock,
+        NodeFault::Stalled | NodeFault::SlowSync(_) => world.harness.ignores_slow_disks,
+        _ => false,
+    };
+    if goes_unnoticed {
+        return;
+    }
+
     let mut affected = Vec::new();
     for node in nodes {
         if node_fault == NodeFault::Lies && !disks.may_lose(world, by, *node) {

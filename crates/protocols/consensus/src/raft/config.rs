@@ -31,6 +31,17 @@ pub struct Config {
     /// A leader steps down if a majority has not answered for an election timeout (thesis, 6.2). Nodes that have heard
     /// from a leader within the shortest election timeout ignore candidates (thesis, 4.2.3).
     pub check_quorum: bool,
+    /// A node that sees a higher term restarts its election timer, even if it refuses its vote, as in etcd and NATS. A
+    /// node that returns with an old log then delays the election.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub term_resets_timer: bool,
+    /// Timers use a monotonic clock, so an offset or a jump of the clock has no effect. A drift still has.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub monotonic_clock: bool,
+    /// Whether a stalled or slow disk holds a node up. Turn it off for a server that does not sync its writes. What a
+    /// crash then loses is not modelled: add the fault `disk-lie` for that.
+    #[serde(skip_serializing_if = "Clone::clone")]
+    pub waits_for_disk: bool,
     /// A follower that rejects `AppendEntries` reports the conflicting term and its first index (the end of 5.3).
     pub fast_backtracking: bool,
     /// A leader sends new entries before they are on its own disk. It counts itself once they are (thesis, 10.2.1).
@@ -80,6 +91,9 @@ impl Default for Config {
             max_inflight: None,
             pre_vote: false,
             check_quorum: false,
+            term_resets_timer: false,
+            monotonic_clock: false,
+            waits_for_disk: true,
             fast_backtracking: false,
             lazy_append: false,
             snapshot_every: None,

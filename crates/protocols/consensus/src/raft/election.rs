@@ -175,6 +175,9 @@ impl Raft {
         self.voted_for = None;
         self.leader = None;
         self.become_follower(cx);
+        if cx.config().term_resets_timer {
+            self.reset_election_timer(cx);
+        }
     }
 
     /// Becomes a follower in the current term. The node keeps its vote, and also its uncommitted entries: a majority

@@ -68,7 +68,7 @@ impl Raft {
         cx.send(from, Message::HeartbeatResponse { term, lags: self.commit_index < commit.index });
     }
 
-    /// The link works, so the leader repeats what may be lost. `nextIndex` is past it, and the follower reports the gap.
+    /// The link works, so the leader repeats what may be lost. `nextIndex` is past it, so the follower reports a gap.
     pub(super) fn on_heartbeat_response(&mut self, from: NodeId, term: Term, lags: bool, cx: &mut Context<Self>) {
         let (true, Role::Leader { progress, extras, .. }) = (term == cx.stable().term, &mut self.role) else { return };
         extras.mark_active(from, cx.config());

@@ -70,6 +70,7 @@
 //! | `fast_backtracking` | a rejection contains the conflicting term and its first index | the end of 5.3 |
 //! | `max_inflight` | batching with 1, and pipelining with more: each entry is sent once | thesis, 10.2.2 |
 //! | `lazy_append` | a leader sends entries before they are on its own disk | thesis, 10.2.1 |
+//! | `term_resets_timer`, `monotonic_clock`, `waits_for_disk` | how real servers differ from the paper | etcd, NATS |
 //! | `snapshot_every` | snapshots replace the start of the log | 7; thesis, 5 |
 //! | `reads` | `read-index` or `lease` instead of reads through the log | thesis, 6.4 |
 //! | `voters`, `membership` | joint consensus with learners, or one server at a time | 6; thesis, 4 |
