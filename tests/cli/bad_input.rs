@@ -46,7 +46,7 @@ const LINES: &[(&str, &str, &str)] = &[
     ),
     (r#""network": [{"constant": "1ms"}, 0, 0, "fifo"]"#, "3:14: `network`", "found a list, expected an object"),
     (r#""network": {"straggle": [0.1, "1s"]}"#, "3:27: `network.straggle`", "found a list, expected an object"),
-    (r#""expect": {"blocks": []}"#, "3:24: `expect.blocks`", "found a list of 0, expected an object"),
+    (r#""expect": {"blocks": []}"#, "3:24: `expect.blocks`", "found a list, expected an object"),
     (r#""run": {"survivors": nope}"#, "3:24: `run.survivors`", "expected `drawn`, `all` or a list of nodes"),
     (r#""workload": {"think": ["1s"]}"#, "3:25: `workload.think`", "found a list of 1, expected a duration"),
     (r#""config": [1]"#, "3:13: `config`", "found a list, expected an object"),
@@ -95,7 +95,7 @@ const LINES: &[(&str, &str, &str)] = &[
     (
         r#""faults": [{"crash": {"at": "1s", "target": "leeder"}}]"#,
         "3:47: `faults[0].crash.target`",
-        "expected `leader`",
+        "unknown name `leeder`, expected a node such as `n3`, `leader`",
     ),
     (r#""faults": [{"crsh": {}}]"#, "3:14: `faults[0]`", "did you mean `crash`?"),
     (r#""faults": [{"crash": {"target": "n1"}}]"#, "3:24: `faults[0].crash`", "does not say when: it needs one of"),

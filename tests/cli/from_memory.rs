@@ -48,10 +48,10 @@ fn a_repeated_fault_can_have_a_first_time() {
 #[test]
 fn one_attempt_names_all_that_is_missing_and_the_right_form() {
     let cases: [(&str, &str, &[&str]); 9] = [
-        ("paxos", r#""config": {"roles": {"apart": {}}}"#, &["key `proposers`", "key `acceptors`"]),
-        ("raft", r#""faults": [{"disk-slow": {}}]"#, &["key `target`", "key `sync`", "does not say when"]),
+        ("paxos", r#""config": {"roles": {"apart": {}}}"#, &["key `proposers`", "`acceptors`"]),
+        ("raft", r#""faults": [{"disk-slow": {}}]"#, &["does not say when", "disk-slow n1 50ms at 2s"]),
         ("raft", r#""faults": [{"rolling-restart": {}}]"#, &[r#""plan": "rolling-restart""#]),
-        ("raft", r#""faults": [{"partition": {"at": "1s", "shape": ["n1", "n2"]}}]"#, &[r#""groups""#]),
+        ("raft", r#""faults": [{"partition": {"at": "1s", "shape": ["n1", "n2"]}}]"#, &["`groups`"]),
         ("paxos", r#""config": {"backoff": "0ms"}"#, &["null"]),
         ("paxos", r#""config": {"backoff": false}"#, &["null"]),
         ("hash-ring", r#""config": {"virtual_node": 3}"#, &["did you mean `virtual_nodes`?"]),

@@ -272,7 +272,7 @@ fn wrong_groups_and_links_get_their_cause() {
         ("partition", json!({ "groups": [["leader"], ["n7"]] }), "1s", "unknown node n7"),
         ("partition", json!({ "groups": [["c1"], ["c2"]] }), "1s", "clients send messages only to nodes"),
         ("partition", json!({ "groups": [["c1", "n1"], ["c1"]] }), "1s", "c1 is listed twice"),
-        ("partition", json!({ "groups": [["boss"], ["n1"]] }), "1s", "`boss` is neither a node nor a client"),
+        ("partition", json!({ "groups": [["boss"], ["n1"]] }), "1s", "unknown name `boss`"),
         ("partition", json!({ "isolate": "c1" }), "1s", r#"use the shape { "groups": [["c1"], ["others"]] }"#),
         ("partition", json!({ "groups": [["c1"], ["n1"]] }), "forever", "the links of clients always heal"),
         ("partition", json!("swizzle"), "forever", "`swizzle` cannot last forever"),

@@ -38,6 +38,7 @@ mod hunting;
 mod hunts_of_servers;
 mod incidents;
 mod inspection_of_servers;
+mod invented;
 mod job_files;
 mod machine_of_servers;
 mod many;

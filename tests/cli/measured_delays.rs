@@ -48,7 +48,7 @@ fn syncs_have_the_quantiles_of_their_histogram() {
 
     for name in ["peer_round_trip_time", "peer_roundtrip", "rtt"] {
         let of_round_trips = HISTOGRAM.replace("wal_fsync_duration", name);
-        assert_percentiles(&with_histogram("round-trips", &of_round_trips), &[("p50", 1.0), ("p90", 3.0)]);
+        assert!(with_histogram("round-trips", &of_round_trips).err.contains("would lose the tail"));
     }
 
     let with_exemplar = HISTOGRAM.replace("} 800000", r#"} 800000 # {trace_id="a"} 0.003"#);
@@ -63,13 +63,26 @@ fn observations_beyond_all_bounds_are_named() {
 }
 
 #[test]
-fn two_percentiles_of_a_link_are_the_log_normal_distribution() {
-    let with = |latency: &str| {
-        let links = format!(r#"network.overrides=[{{"between": ["n1", "all"], "network": {{"latency": {latency}}}}}]"#);
-        splitbrain(&["run", "raft", "--set", &format!("latency={latency}"), "--set", &links, "--json"]).json()
+fn no_time_lies_beyond_the_given_ones() {
+    let times = |name: &str, sync: &str| {
+        let keys = format!("latency: 0s\nduration: 200s\ndisk: {{ sync: {{ {sync} }} }}");
+        let text =
+            format!("protocol: raft\nnodes: 1\nworkload: {{ clients: 1, warm_up: 1s, mix: {{ put: 1 }} }}\n{keys}");
+        let ran = splitbrain(&["run", &file(name, text), "--json", "--set", "think=1ms"]).json();
+        ["p50", "max"].map(|key| ran["clients"]["latency_ns"][key].as_u64().unwrap() / 1000)
     };
-    let [measured, formula] = [r#"{"p50": "2ms", "p99": "9ms"}"#, r#"{"log-normal": {"median": "2ms", "p99": "9ms"}}"#];
-    assert_eq!(with(measured)["clients"]["done"], with(formula)["clients"]["done"]);
+    let [median, longest] = times("without-max", "p90: 1ms, p99: 10ms");
+    assert_eq!((median, longest), (1000, 10_000));
+
+    // The slope of the percentiles alone would end at about 110 ms.
+    let [_, longest] = times("with-max", "p50: 1ms, p99: 10ms, max: 4s");
+    assert!((200_000..=4_000_000).contains(&longest), "{longest}");
+}
+
+#[test]
+fn the_maximum_of_micrometer_is_no_second_histogram() {
+    let gauge = "wal_fsync_duration_seconds_max{job=\"a\"} 0.007\n";
+    assert_percentiles(&with_histogram("micrometer", &format!("{HISTOGRAM}{gauge}")), &[("p90", 6.0)]);
 }
 
 #[test]

@@ -133,13 +133,13 @@ fn assert_alike(cases: &[(Value, Value)]) {
 #[test]
 fn an_ambiguous_fault_gets_a_text_that_works() {
     for (protocol, fault, corrected) in [
+        ("raft", json!({ "at": "1s", "restart": "n1", "for": "2s" }), "crash n1 at 1s for 2s"),
         (
             "raft",
-            json!({ "at": "1s", "crash": "n1", "restart": "2s" }),
-            r#"{ "crash": "n1", "at": "1s", "until": "2s" }"#,
+            json!({ "at": "1s", "loss": "1 on n2", "seeds": "50%" }),
+            r#"{"at":"1s","loss":"1% on n2","seeds":"50%"}"#,
         ),
-        ("raft", json!({ "at": "1s", "crash": "n1", "pause": "n2" }), r#"{ "pause": "n2", "at": "1s" }"#),
-        ("2pc", json!({ "after": "prepare", "crash": "coordinator" }), "crash n1 when Prepared"),
+        ("raft", json!("loss 5% n1 and n2 every 1s"), "loss 5% between n1 and n2 every 1s"),
     ] {
         let ran = with_faults(&["validate"], protocol, &json!([fault]));
         assert!(ran.code == 2 && ran.err.contains(corrected), "{fault}: {}", ran.err);
@@ -155,7 +155,8 @@ fn an_ambiguous_fault_gets_a_text_that_works() {
         (json!("crash n1 at"), "`at` has no value"),
         (json!("crash n1"), "does not say when"),
         (json!("crash n9 at 1s"), "unknown node n9"),
-        (json!("loss at 1s"), "`loss 20% at 1s`"),
+        (json!("loss at 1s"), "does not say by how much"),
+        (json!({ "at": "1s", "crash": "n1", "restart": "2s" }), "`for` or `until` ends a fault"),
         (json!("crash 2 random nodes at 1s"), "`minority`"),
         (json!({ "at": "1s", "crush": "n1" }), "did you mean `crash`?"),
     ] {
@@ -192,7 +193,7 @@ fn a_timeout_starts_an_election_at_its_node() {
 fn a_heal_or_a_new_amount_ends_a_change_of_links() {
     let faults = ["loss 12.5% at 1s", "loss 5% at 1.5s", "at 2s loss 0%", "delay 20ms..40ms at 2s", "heal at 3s"];
     let ran = with_faults(&["run"], "raft", &json!(faults));
-    for words in ["(loss 12.5 %) until 1.50s", "(loss 5 %) until 2.00s", "(latency 20ms to 40ms) until 3.00s"] {
+    for words in ["(loss 12.5 %) until 1.50s", "(loss 5 %) until 2.00s", "(a delay of 20ms to 40ms) until 3.00s"] {
         assert!(ran.code == 0 && ran.out.contains(words), "{words}: {}", ran.out);
     }
 
@@ -393,7 +394,7 @@ fn an_error_in_yaml_has_its_place() {
 
 #[test]
 fn explain_has_a_sentence_that_runs_for_each_verb_without_a_kind() {
-    for verb in ["reboot", "isolate", "cut", "loss", "latency", "duplication", "recover"] {
+    for verb in ["reboot", "isolate", "cut", "loss", "latency", "delay", "duplication", "recover"] {
         let explained = splitbrain(&["explain", verb]).out;
         let example = explained.lines().find_map(|line| line.strip_prefix(r#"  example: "faults": "#)).unwrap();
         let ran = with_faults(&["run"], "raft", &serde_json::from_str(example).unwrap());

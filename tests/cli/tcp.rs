@@ -71,14 +71,16 @@ fn a_connection_for_both_directions_resists_loss() {
 fn heartbeats_that_do_not_wait_behind_entries_keep_the_leader() {
     let terms = |kinds: &str| -> u64 {
         let changes = ["nodes=5", "loss=0.2", &format!("network.second_connection={kinds}")];
-        let ran = |seed| run("raft/like-etcd", &changes, &["--json", "--seed", seed]).json();
-        ["0", "1", "2"].map(|seed| ran(seed)["term_bumps"].as_u64().unwrap()).iter().sum()
+        let ran = |seed: u64| run("raft/like-etcd", &changes, &["--json", "--seed", &seed.to_string()]).json();
+        (0..12).map(|seed| ran(seed)["term_bumps"].as_u64().unwrap()).sum()
     };
     let (apart, together) = (terms(r#"["AppendEntries"]"#), terms("[]"));
     assert!(2 * apart < together, "{apart} and {together}");
 
     let misspelled = run("raft/like-etcd", &[r#"network.second_connection=["Append"]"#, "duration=6s"], &[]);
-    assert!(misspelled.code == 5 && misspelled.out.contains("no node has sent `Append`"), "{}", misspelled.out);
+    assert!(misspelled.code == 2 && misspelled.err.contains("unknown kind of message `Append`"), "{}", misspelled.err);
+    let unsent = run("raft/like-etcd", &[r#"network.second_connection=["PreVote"]"#, "duration=6s"], &[]);
+    assert!(unsent.code == 5 && unsent.out.contains("no node has sent `PreVote`"), "{}", unsent.out);
 }
 
 #[test]

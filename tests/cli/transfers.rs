@@ -108,7 +108,7 @@ fn an_impossible_transfer_is_an_error_without_a_guess() {
         ("multi-paxos", "transfer leadership to n2 at 1s", "`multi-paxos` cannot transfer its leadership"),
         ("cp-store", "transfer leadership to n2 at 1s", "`cp-store` cannot transfer its leadership"),
         ("raft", "transfer leadership from n1 to n2 at 1s", "found `from`, expected `to`"),
-        ("raft", "hand over leadership to n2 at 1s", "the form `transfer leadership to NODE"),
+        ("raft", "hand over leadership to n2 at 1s", "unknown fault `hand`"),
         ("raft", "transfer leadership n2 at 1s", "found `n2`, expected `to`"),
         ("raft", "transfer leadership to n2,n3 at 1s", "expected the one node"),
         ("raft", "transfer leadership to leader at 1s", "expected the one node"),
@@ -116,6 +116,6 @@ fn an_impossible_transfer_is_an_error_without_a_guess() {
         ("raft", "transfer leadership to n2 at 1s for 1s", "leave `for` out"),
     ] {
         let ran = splitbrain(&["run", &scenario(protocol, vec![json!(fault)], json!({}))]);
-        assert!(ran.code == 2 && ran.err.contains(why) && !ran.err.contains("nearest"), "{fault}: {}", ran.err);
+        assert!(ran.code == 2 && ran.err.contains(why) && !ran.err.contains("write `"), "{fault}: {}", ran.err);
     }
 }

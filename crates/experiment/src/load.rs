@@ -6,7 +6,7 @@ use crate::chosen::{CRASHED, DOWN, for_point, for_seed};
 use crate::file::{Axis, ChartKind, ExperimentFile, Plot, Series};
 use crate::short::text_of_value;
 use crate::target::Target;
-use crate::vary::{Place, chance, check_crashes, nodes_in, places};
+use crate::vary::{Place, ambiguous_name, chance, check_crashes, nodes_in, places};
 use crate::{control, defaults, measurable, needs, testable, wording};
 use serde_json::{Map, Value};
 use splitbrain_core::spec::measure::MeasureInfo;
@@ -136,9 +136,6 @@ impl<'r> Experiment<'r> {
         let xs = axis("x", &strict.file.x).map_err(|problem| strict.error(vec![problem]))?;
         let ys = axis("y", &strict.file.y).map_err(|problem| strict.error(vec![problem]))?;
         let points = points(entries, &strict, &xs, &ys)?;
-        if let Some(why) = crate::vary::short_name_with_two_meanings(&strict.file, &points) {
-            return Err(strict.error(vec![Problem::at("", why)]));
-        }
         if let Metric::OfFamily(family) = &mut strict.file.metric {
             let unresolved = points.iter().find_map(|point: &Point| {
                 let why = family.resolve(&point.ready.measures()).err()?;
@@ -150,7 +147,7 @@ impl<'r> Experiment<'r> {
         }
         let mut problems = measurable::problems(&strict.file, &points, entries);
         problems.extend(testable::problems(&strict.file, &xs, &ys, &points));
-        problems.extend(Target::of(&strict.file).err());
+        problems.extend(Target::of(&strict.file).err().into_iter().chain(ambiguous_name(&strict.file, &points)));
         if !problems.is_empty() {
             return Err(strict.error(problems));
         }

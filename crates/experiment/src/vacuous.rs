@@ -18,8 +18,8 @@ pub struct Vacuity {
     pub series: usize,
     /// The reason, after the name of the series.
     pub sentence: String,
-    /// Whether it is about the runs, and so about every plot. Otherwise one plot has no sample.
-    pub is_about_runs: bool,
+    /// The index of the plot, or `None` if it is about the runs, and so about every plot.
+    pub plot: Option<usize>,
 }
 
 /// Returns a sentence for each reason why a series or a plot says nothing about its question.
@@ -31,21 +31,21 @@ pub fn why_vacuous(experiment: &Experiment, measured: &Measured) -> Vec<String> 
 pub fn vacuities(experiment: &Experiment, measured: &Measured) -> Vec<Vacuity> {
     let mut found = Vec::new();
     for (series, each) in experiment.file.series.iter().enumerate() {
-        let mut add = |reason: String, is_about_runs| {
-            found.push(Vacuity { series, sentence: format!("{}: {reason}", each.name), is_about_runs });
+        let mut add = |reason: String, plot| {
+            found.push(Vacuity { series, sentence: format!("{}: {reason}", each.name), plot });
         };
 
-        for (plot, measured) in experiment.plots().zip(measured.plots()) {
+        for (index, (plot, measured)) in experiment.plots().zip(measured.plots()).enumerate() {
             let reason = without_data(plot, measured, series).filter(|_| !may_end_early(experiment));
             reason
                 .or_else(|| without_failover(plot, measured, series))
                 .into_iter()
-                .for_each(|reason| add(reason, false));
+                .for_each(|reason| add(reason, Some(index)));
         }
 
         // A control is better evidence, and lets a chart show on purpose that a fault does not matter.
         if experiment.file.controls.is_empty() {
-            Seen::in_series(experiment, series).lacks().into_iter().for_each(|reason| add(reason, true));
+            Seen::in_series(experiment, series).lacks().into_iter().for_each(|reason| add(reason, None));
         }
     }
     found

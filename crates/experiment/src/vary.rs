@@ -8,7 +8,7 @@ use crate::short::text_of_value;
 use crate::values::{ValueKind, positions};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos};
-use splitbrain_scenario::{Problem, count_of_nodes, second_meaning, set_value};
+use splitbrain_scenario::{Problem, count_of_nodes, own_options, second_meaning, set_value};
 
 /// A position on an axis, with its label and its changes to the scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -145,9 +145,17 @@ pub(crate) fn chance(value: &Value) -> Option<Chance> {
 }
 
 /// Says that an axis or a series sets a short name which is also a key of the protocol.
-pub(crate) fn short_name_with_two_meanings(file: &ExperimentFile, points: &[Point]) -> Option<String> {
+pub(crate) fn ambiguous_name(file: &ExperimentFile, points: &[Point]) -> Option<Problem> {
     let of_axes = file.x.iter().chain(&file.y).filter_map(|axis| axis.path.as_ref().zip(axis.values.first()));
-    let changes = Vec::from_iter(of_axes.chain(file.series.iter().flat_map(|series| &series.set)));
-    let mut configs = points.chunk_by(|one, next| one.series == next.series).map(|series| series[0].ready.config());
-    configs.find_map(|config| changes.iter().find_map(|(path, value)| second_meaning(path, value, &config)))
+    let mut changes = of_axes.chain(file.series.iter().flat_map(|series| &series.set));
+    changes.find_map(|(path, value)| Some(Problem::at("", second_meaning_at(points, path, value)?)))
+}
+
+/// Says that a short name is also a key of the protocol in one of the series.
+pub fn second_meaning_at(points: &[Point], name: &str, value: &Value) -> Option<String> {
+    if name.contains('.') {
+        return None;
+    }
+    let mut firsts = points.chunk_by(|one, next| one.series == next.series).map(|series| &series[0].ready);
+    firsts.find_map(|ready| second_meaning(name, value, &own_options(ready.config(), &ready.harness())))
 }

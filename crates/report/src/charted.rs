@@ -17,7 +17,8 @@ use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_experiment::{
-    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, drawn, findings, vacuities,
+    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, Vacuity, bounds, caveats, drawn, findings,
+    vacuities,
 };
 use splitbrain_scenario::Finished;
 use splitbrain_scenario::VerdictKind;
@@ -38,8 +39,8 @@ pub struct Results {
     pub controls: Vec<ControlFinding>,
     /// The reasons why the chart shows nothing.
     pub vacuous: Vec<String>,
-    /// The indices of the series whose values must not be shown.
-    pub hidden: Vec<usize>,
+    /// The same reasons, with the series and the plots whose values must not be shown.
+    pub hidden: Vec<Vacuity>,
     /// The measured values.
     pub numbers: Numbers,
     /// Where each series keeps the target.
@@ -54,8 +55,7 @@ impl Results {
     /// Evaluates the samples of an experiment.
     pub fn of(experiment: &Experiment, measured: &Measured, controls: Vec<ControlFinding>) -> Self {
         let vacuities = vacuities(experiment, measured);
-        let hidden: Vec<usize> = vacuities.iter().filter(|why| why.is_about_runs).map(|why| why.series).collect();
-        let shown = dot::plots(experiment, measured, &drawn(experiment, measured), &hidden);
+        let shown = dot::plots(experiment, measured, &drawn(experiment, measured), &vacuities);
         let plots = experiment.plots().zip(measured.plots());
         Results {
             findings: findings(experiment, measured),
@@ -70,8 +70,8 @@ impl Results {
             answers: target::answers(&shown[0]),
             set_up: caption::phrases(experiment, &shown),
             command: None,
-            vacuous: vacuities.into_iter().map(|why| why.sentence).collect(),
-            hidden,
+            vacuous: vacuities.iter().map(|why| why.sentence.clone()).collect(),
+            hidden: vacuities,
         }
     }
 

@@ -27,14 +27,14 @@ pub fn text(error: &ScenarioError, styled: bool) -> String {
 }
 
 fn one(error: &ScenarioError, problem: &Problem, renderer: &Renderer) -> String {
-    let place = error.text.as_deref().zip(problem.at.clone());
-    let origin = escape::line(&error.origin);
-    let Some((text, at)) = place else { return format!("error: {origin}: {problem}") };
-    let (line, column) = error.position(problem).unwrap_or((1, 1));
-    let message = problem.to_string();
+    let (origin, message) = (escape::line(&error.origin), problem.to_string());
     let mut lines = message.split(escape::QUOTE);
     let first = lines.next().unwrap_or_default();
     let help = String::from_iter(lines.map(|line| format!("\n  {line}")));
+
+    let place = error.text.as_deref().zip(problem.at.clone());
+    let Some((text, at)) = place else { return format!("error: {origin}: {first}{help}") };
+    let (line, column) = error.position(problem).unwrap_or((1, 1));
     let (title, hint) = match first.split_once(HINT) {
         Some((title, hint)) => (title, format!("did you mean {hint}")),
         None => (first, String::new()),

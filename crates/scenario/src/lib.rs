@@ -28,7 +28,7 @@ pub use judge::observations::{Detour, Observations, Repeat, RunOptions};
 pub use judge::outcome::{AnyRun, Difference, Divergence, Finished, Twice};
 pub use judge::vacuous::true_at_start;
 pub use judge::verdict::{Verdict, VerdictKind, broken_bounds, forbidden_fact};
-pub use load::aliases::{full_path, second_meaning, with_usual_keys};
+pub use load::aliases::{full_path, own_options, second_meaning, with_usual_keys};
 pub use load::design;
 pub use load::fault::sentence::Sentence;
 pub use load::fault::verbs::OTHER_VERBS;

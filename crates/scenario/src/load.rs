@@ -8,6 +8,7 @@ pub(crate) mod aliases;
 pub(crate) mod check;
 pub(crate) mod compose;
 pub mod design;
+pub(crate) mod examples;
 pub(crate) mod failure_file;
 pub(crate) mod fault;
 pub(crate) mod names;

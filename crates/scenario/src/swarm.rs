@@ -197,12 +197,7 @@ impl Swarm {
 
         // Every key of the workload is stated here, so the variant gets the demanding one.
         let mut scenario = self.scenario.to_json();
-        // An open load costs many times as much as clients that wait. An override can bring it back.
-        let has_load_deadline =
-            self.scenario.file.workload.rate.is_some() && !self.scenario.states("workload.deadline");
-        let is_of_load = |key: &str| ["rate", "warm_up"].contains(&key) || key == "deadline" && has_load_deadline;
-        let drops_load = |key: &str| self.scale.drops_open_load && is_of_load(key);
-        scenario["workload"].as_object_mut()?.retain(|key, _| key != "once" && !drops_load(key));
+        self.drop_load(scenario["workload"].as_object_mut()?);
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         if self.plain.harness().design.is_some() {
             crate::load::design::chosen_keys(self.plain.scenario())
@@ -268,6 +263,14 @@ impl Swarm {
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
         variant
+    }
+
+    /// An open load costs many times as much as clients that wait. An override can bring it back.
+    fn drop_load(&self, workload: &mut Map<String, Value>) {
+        let has_load_deadline =
+            self.scenario.file.workload.rate.is_some() && !self.scenario.states("workload.deadline");
+        let is_of_load = |key: &str| ["rate", "warm_up"].contains(&key) || key == "deadline" && has_load_deadline;
+        workload.retain(|key, _| key != "once" && !(self.scale.drops_open_load && is_of_load(key)));
     }
 
     /// Restores the distributions into which an override reaches, because a drawn one may lack that key.

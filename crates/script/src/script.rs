@@ -175,11 +175,12 @@ impl Program {
 
     pub fn cluster(self) -> Cluster<Scripted> {
         let Script { description, source, facts, has_leaders, .. } = &*self.script;
+        let messages = description.roles.iter().flat_map(|role| role.messages.keys()).map(|kind| intern(kind));
         let mut cluster = Cluster::new(description.nodes)
             .base_timeout(Nanos::from_millis(description.timeout))
             .time_limit(Nanos::from_millis(description.time_limit))
             .aiming_at(facts.clone(), *has_leaders)
-            .handling(description.roles.iter().flat_map(|role| role.messages.keys()).map(|kind| intern(kind)).collect())
+            .naming(messages.collect(), self.settings.clone())
             // The exhaustive search has many more states if they include the history.
             .keeping_history(source.word(HISTORY).is_some());
         if self.watched.is_none() {

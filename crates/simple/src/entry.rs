@@ -69,7 +69,7 @@ impl<A: Actor> Cluster<A> {
     }
 
     pub(crate) fn design(&self) -> Design {
-        let Setup { properties, assumes, shape, facts, messages, watch, .. } = &self.setup;
+        let Setup { properties, assumes, shape, facts, messages, written_settings, watch, .. } = &self.setup;
         Design {
             properties: properties.clone(),
             assumes: Assumptions { no_crashes: !shape.has_crashes, ..*assumes },
@@ -79,6 +79,7 @@ impl<A: Actor> Cluster<A> {
             failure_limits: Vec::new(),
             facts: facts.clone(),
             messages: messages.clone(),
+            settings: written_settings.clone(),
             watch: watch.clone(),
         }
     }
@@ -98,9 +99,9 @@ impl<A: Actor> Cluster<A> {
         self
     }
 
-    /// Sets the kinds of messages that faults can name.
-    pub fn handling(mut self, messages: Vec<&'static str>) -> Self {
-        self.setup.messages = messages;
+    /// Sets the names that a scenario can use: the kinds of messages, and the settings as an object in JSON.
+    pub fn naming(mut self, messages: Vec<&'static str>, settings: Arc<str>) -> Self {
+        (self.setup.messages, self.setup.written_settings) = (messages, settings);
         self
     }
 

@@ -36,6 +36,7 @@ pub(crate) struct Setup {
     /// See the same fields of a design.
     pub facts: Arc<[String]>,
     pub messages: Vec<&'static str>,
+    pub written_settings: Arc<str>,
     pub watch: Option<Watch>,
     pub bounds: Bounds,
 }
@@ -68,6 +69,7 @@ impl Setup {
             assumes: Assumptions::default(),
             facts: ["Changed", "Saved"].map(str::to_owned).into(),
             messages: Vec::new(),
+            written_settings: Arc::default(),
             watch: None,
             bounds: Bounds {
                 requests: Vec::new(),

@@ -31,6 +31,8 @@ pub struct Design {
     pub facts: Arc<[String]>,
     /// The kinds of messages that have a handler. Empty if only a run shows them.
     pub messages: Vec<&'static str>,
+    /// The settings of a script, as an object in JSON.
+    pub settings: Arc<str>,
     /// `None` if a compiler has checked the names in the code.
     pub watch: Option<Watch>,
 }

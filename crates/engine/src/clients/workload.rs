@@ -171,6 +171,7 @@ impl Clients {
 
         // Growing lists would be copied several times in every run.
         let room = config.operations.min(ROOM_FOR_OPERATIONS) as usize + config.clients as usize;
+        let (proving, latencies) = ((config.clients > 0).then_some(0), Vec::with_capacity(room));
         Clients {
             rotation: Rotation { count: nodes, only: Vec::new() },
             unknown_nodes: Vec::new(),
@@ -209,11 +210,7 @@ impl Clients {
             arrived: 0,
             arrival_times: Stream::new(seed, Purpose::Client, u32::MAX.into()),
             timeouts: vec![RequestTimeout::default(); config.clients as usize],
-            count: ClientCount {
-                proving: (config.clients > 0).then_some(0),
-                latencies: Vec::with_capacity(room),
-                ..ClientCount::default()
-            },
+            count: ClientCount { proving, latencies, ..ClientCount::default() },
             blockade: None,
             blockades: 0,
             blocked: Blocked::default(),

@@ -6,6 +6,7 @@ use crate::units::{Rate, Size};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Chance;
+use splitbrain_core::node::Span;
 
 /// A fault has the released type, whose latency cannot be a measured one. An override has the other.
 macro_rules! change_of_links {
@@ -91,7 +92,10 @@ impl LinkChange {
         };
 
         let told = |key: &str| match (key, self.straggle) {
-            ("straggle", Some(late)) if late.chance == Chance::ALWAYS => format!("a delay of {}", late.length.max),
+            ("straggle", Some(late)) if late.chance == Chance::ALWAYS => match late.length {
+                Span { min, max } if min < max => format!("a delay of {min} to {max}"),
+                Span { max, .. } => format!("a delay of {max}"),
+            },
             _ => amount(key).map_or(key.to_owned(), |amount| format!("{key} {amount}")),
         };
         Vec::from_iter(self.changes().into_iter().map(told)).join(", ")

@@ -2,7 +2,7 @@
 
 use crate::charted::amounts::bare;
 use splitbrain_experiment::{
-    Drawn, Estimate, Experiment, Measured, Sample, Statistic, Unit, are_equal, drawn, labels_of_series,
+    Drawn, Estimate, Experiment, Measured, Sample, Statistic, Unit, Vacuity, are_equal, drawn, labels_of_series,
 };
 
 /// A measured value as a picture shows it.
@@ -84,12 +84,14 @@ pub fn plots<'a>(
     experiment: &'a Experiment<'a>,
     measured: &'a Measured,
     numbers: &[Drawn],
-    hidden: &[usize],
+    vacuities: &[Vacuity],
 ) -> Vec<Plot<'a>> {
-    let is_vacuous: Vec<bool> = (0..experiment.file.series.len()).map(|series| hidden.contains(&series)).collect();
     let labels = labels_of_series(experiment);
     let mut plots = Vec::new();
     for (experiment, measured) in experiment.plots().zip(measured.plots()) {
+        let hides = |why: &Vacuity, series| why.series == series && why.plot.is_none_or(|plot| plot == plots.len());
+        let is_hidden = |series| vacuities.iter().any(|why| hides(why, series));
+        let is_vacuous = Vec::from_iter((0..experiment.file.series.len()).map(is_hidden));
         let numbers = if plots.is_empty() { numbers.to_vec() } else { drawn(experiment, measured) };
         let mut shown = Vec::new();
         for (place, number) in numbers.into_iter().enumerate() {

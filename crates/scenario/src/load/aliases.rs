@@ -5,6 +5,7 @@ use crate::load::compose;
 use crate::text::document::{Document, Object};
 use crate::text::problem::Problem;
 use serde_json::{Value, json};
+use splitbrain_core::node::Harness;
 use splitbrain_core::spec::names::nearest;
 
 /// Other paths, and the usual one. The rows apply in this order.
@@ -198,7 +199,12 @@ pub fn full_path(path: &str) -> String {
     if is_of_protocol(key) && !may_be_slip(key) { format!("config.{path}") } else { path }
 }
 
-/// Says that a short name has two meanings, if the whole `config` of the protocol has such a key with such a value.
+/// Returns all options of a protocol with their values, given its `config`. That of a script lacks its defaults.
+pub fn own_options(config: Value, harness: &Harness) -> Value {
+    harness.design.as_ref().and_then(|design| serde_json::from_str(&design.settings).ok()).unwrap_or(config)
+}
+
+/// Says that a short name has two meanings, if the protocol has an option with that name and such a value.
 pub fn second_meaning(name: &str, value: &Value, config: &Value) -> Option<String> {
     let own = config.get(name).filter(|_| !ScenarioFile::KEYS.contains(&name))?;
     let has_same_type = own.is_null() || std::mem::discriminant(own) == std::mem::discriminant(value);

@@ -40,12 +40,14 @@ const SURVIVORS: [&str; 7] = ["none", "data", "metadata", "all-but-one", "one", 
 #[derive(Debug, Default)]
 pub(crate) struct Refusal {
     pub why: String,
+    /// The key with the mistake, such as `.crash.target`, if the user has written it.
+    pub key: String,
     /// The verb, and the words after it that were read before the mistake.
     pub understood: String,
     /// The faults that the user may mean, as items of the list. Each has all that the user wrote, and nothing else.
     pub readings: Vec<Value>,
     /// The verbs and subjects of further readings, which get the user's keys.
-    heads: Vec<(String, String)>,
+    pub heads: Vec<(String, String)>,
 }
 
 impl Refusal {
@@ -102,6 +104,7 @@ impl Statement {
         let read = verb.read(&word, &subject, &mut words, &mut keys);
         let understood = format!("{word} {}", words.understood()).trim_end().to_owned();
         let (kind, own) = read.map_err(|Refusal { why, heads, .. }| {
+            let why = words.unknown().map_or(why, |word| format!("`{word}` has no meaning here"));
             let reading =
                 |(word, subject): (String, String)| Parts { word, subject: subject.into(), ..parts.clone() }.line();
             Refusal { understood: understood.clone(), ..Refusal::with_readings(why, heads.into_iter().map(reading)) }

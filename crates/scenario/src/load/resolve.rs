@@ -44,7 +44,6 @@ pub(crate) struct WrittenFault {
 impl Scenario {
     /// Completes the scenario for its protocol. A second call changes nothing. Errors go to `found`.
     pub(crate) fn resolve(&mut self, protocol: &ProtocolType, found: &mut Vec<Problem>) {
-        config::adopt_strays(self, protocol);
         config::complete(&mut self.file, protocol);
         config::respell_names(&mut self.file, protocol);
 

@@ -5,6 +5,7 @@ use crate::file::scenario_file::ScenarioFile;
 use crate::load::check;
 use crate::load::check::check;
 use crate::load::design::{SCRIPT, ScriptFile, include_script};
+use crate::load::examples::add_examples;
 use crate::load::failure_file::in_failure_file;
 use crate::load::overlay::apply_override;
 use crate::load::resolve::{Unresolved, WrittenFault};
@@ -227,6 +228,23 @@ impl Scenario {
         Document::of_scenario(&self.text).is_ok_and(|document| document.tree.has(key))
     }
 
+    /// Returns the error for a key at the top of a document, unless a scenario takes it without its protocol.
+    pub(crate) fn problem_of_stray(&self, key: &str, is_of_protocol: bool) -> Option<Problem> {
+        let mut problem = Problem::unknown_key(key, ScenarioFile::KEYS).under(key);
+        let of_clients = format!("`workload.{key}` for the clients");
+        match key {
+            "keys" | "participants" => return None,
+            "timeout" | "backoff" if is_of_protocol => {
+                problem.message =
+                    format!("could be two keys: expected `config.{key}` for the protocol, or {of_clients}");
+            }
+            "timeout" | "backoff" => problem.message = format!("expected {of_clients}, or a key of `config`"),
+            _ => {}
+        }
+        problem.message.extend((!self.overrides.is_empty() && !self.has_key(key)).then_some(" (after --set)"));
+        Some(problem)
+    }
+
     /// Gives a problem in a fault the index that this has in the document, where faults with errors may precede it.
     fn as_written(&self, mut problem: Problem) -> Problem {
         if let Some((index, rest)) = problem.key.strip_prefix("faults[").and_then(|rest| rest.split_once(']'))
@@ -242,7 +260,7 @@ impl Scenario {
     pub fn error(&self, more: Vec<Problem>) -> ScenarioError {
         let more = more.into_iter().take(PROBLEMS_MAX).map(|problem| self.as_written(problem));
         let more = more.filter(|problem| is_independent(problem, &self.broken));
-        let strays = self.unresolved.strays.keys().filter_map(|key| problem_of_stray(key, false));
+        let strays = self.unresolved.strays.keys().filter_map(|key| self.problem_of_stray(key, false));
         let mut problems: Vec<Problem> = self.problems.iter().cloned().chain(strays).chain(more).collect();
         if problems.len() > PROBLEMS_MAX + 1 {
             problems.truncate(PROBLEMS_MAX);
@@ -261,24 +279,10 @@ impl Scenario {
         }
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
+        add_examples(&mut problems);
         let text = script.map_or_else(|| self.text.clone(), |script| script.source);
         ScenarioError { origin: self.origin.clone(), problems, text: Some(text) }
     }
-}
-
-/// Returns the error for a key at the top of a document, unless a scenario takes it without its protocol.
-pub(crate) fn problem_of_stray(key: &str, is_of_protocol: bool) -> Option<Problem> {
-    let message = match key {
-        "keys" | "participants" => return None,
-        "timeout" | "backoff" if is_of_protocol => {
-            format!("could be two keys: expected `config.{key}` for the protocol, or `workload.{key}` for the clients")
-        }
-        "timeout" | "backoff" => {
-            format!("unknown key `{key}`: the clients have `workload.{key}`, and the protocol has `config`")
-        }
-        _ => return Some(Problem::unknown_key(key, ScenarioFile::KEYS).under(key)),
-    };
-    Some(Problem { message, ..Problem::unknown_key(key, &[]).under(key) })
 }
 
 /// Returns a document with its overrides.

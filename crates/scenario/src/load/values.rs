@@ -106,8 +106,7 @@ fn latency_of_zones(network: &mut Object) -> Option<Problem> {
     let (zones, latency) = (network.get("zones")?.as_object()?, network.get("latency")?.as_object()?);
     latency.keys().find(|key| zones.keys().any(|zone| key.split([' ', '>']).any(|word| word.starts_with(zone))))?;
     network.remove("latency");
-    let why = "found zones, expected one latency for all links: `network.rtt` has round trips, such as \
-        `{ east: { west: 80ms } }`, and `network.overrides` the latencies of some links";
+    let why = "found zones, expected one latency for all links: `network.rtt` has the round trips between zones";
     Some(Problem::at("network.latency", why))
 }
 

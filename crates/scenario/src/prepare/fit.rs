@@ -1,25 +1,27 @@
 //! Checks that the faults and the overrides of a scenario fit its cluster.
 
 use crate::file::scenario_file::ScenarioFile;
-use crate::load::aliases::second_meaning;
+use crate::load::aliases::{own_options, second_meaning};
 use crate::load::fault::examples::Vocabulary;
 use crate::load::overlay::value_of_text;
 use crate::load::resolve::config::respell;
 use crate::load::scenario::Scenario;
 use crate::protocol::erased::Configured;
 use crate::text::problem::Problem;
+use splitbrain_core::node::Harness;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::faults::declared::Kind;
 
-/// `kinds` are the kinds of messages, or none if only a run shows them.
+/// A protocol that lists no kinds of messages accepts all, and a run checks them.
 pub(crate) fn check_faults(
     Scenario { file, written_faults, .. }: &Scenario,
     members: u32,
     family: &Outline,
-    kinds: &[&'static str],
+    config: Option<&dyn Configured>,
     found: &mut Vec<Problem>,
 ) {
+    let kinds = &config.map(Configured::message_kinds).unwrap_or_default()[..];
     let check_kinds = |key: &str, names: &[String], found: &mut Vec<Problem>| {
         let is_group = |part: &str| part.strip_prefix('g').is_some_and(|number| number.parse::<u32>().is_ok());
         let is_known = |part: &str| kinds.is_empty() || kinds.contains(&part) || family.has_groups && is_group(part);
@@ -59,8 +61,12 @@ pub(crate) fn respell_kinds(file: &mut ScenarioFile, config: Option<&dyn Configu
 }
 
 /// Refuses the overrides whose short name is also a key of the protocol.
-pub(crate) fn check_short_names(scenario: &Scenario, config: &dyn Configured) -> Vec<Problem> {
-    let config = std::cell::LazyCell::new(|| config.to_json().unwrap_or_default());
+pub(crate) fn check_short_names(
+    scenario: &Scenario,
+    config: Option<&dyn Configured>,
+    harness: &Harness,
+) -> Vec<Problem> {
+    let config = std::cell::LazyCell::new(|| own_options(config.and_then(|it| it.to_json().ok()).into(), harness));
     let changes = scenario.overrides.iter().filter_map(|change| change.split_once('='));
     let short = changes.filter(|(path, _)| !path.contains('.') && !ScenarioFile::KEYS.contains(path));
     let wrong = short.filter_map(|(path, text)| second_meaning(path.trim(), &value_of_text(path, text), &config));

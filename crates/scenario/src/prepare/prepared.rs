@@ -6,7 +6,7 @@ use crate::file::regions::connect_clients;
 use crate::file::scenario_file::ScenarioFile;
 use crate::judge::limits::Limit;
 use crate::load::names::{Vocabulary, check_bugs, check_catchers, check_names, check_settling, left_out, not_promised};
-use crate::load::resolve::config::{allowed, checked_config, panicked};
+use crate::load::resolve::config::{adopt_strays, allowed, checked_config, panicked};
 use crate::load::scenario::Scenario;
 use crate::prepare::fit::{check_faults, check_short_names, respell_kinds};
 use crate::prepare::node_configs::with_variants;
@@ -14,7 +14,7 @@ use crate::prepare::schedule::parse_lines;
 use crate::protocol::erased::{ConfigOf, Configured, ProtocolType};
 use crate::protocol::plan::faults_of;
 use crate::protocol::time_limits::{liveness_bounds, time_after_plan};
-use crate::text::problem::{Problem, ScenarioError};
+use crate::text::problem::{Problem, ProblemKind, ScenarioError};
 use splitbrain_core::node::{Delays, FormerBehaviour, Harness, LONGEST, Leaders, Nanos, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
@@ -47,7 +47,10 @@ impl Prepared {
     /// Checks a scenario against its protocol. The error lists all problems.
     pub fn of(protocol: &ProtocolType, mut scenario: Scenario) -> Result<Self, ScenarioError> {
         let mut found = Vec::new();
+        adopt_strays(&mut scenario, protocol);
         if !scenario.has_nodes() {
+            checked_config(protocol, &scenario.file, &mut found);
+            found.retain(|problem| matches!(problem.kind, ProblemKind::UnknownKey(_)));
             return Err(scenario.error(found));
         }
         if let Err(why) = check_catchers(protocol) {
@@ -56,6 +59,7 @@ impl Prepared {
         scenario.resolve(protocol, &mut found);
         check_bugs(&mut scenario.file, protocol.bugs, &mut found);
         let config = checked_config(protocol, &scenario.file, &mut found);
+        respell_kinds(&mut scenario.file, config.as_deref());
         Self::check(protocol, scenario, config, found)
     }
 
@@ -72,7 +76,6 @@ impl Prepared {
         let harness = harness.unwrap_or_default();
         let members = scenario.file.nodes - harness.helpers;
         complete_workload(&mut scenario, config.as_deref(), &harness);
-        respell_kinds(&mut scenario.file, config.as_deref());
         let declared = scenario.clone();
         found.extend(add_plan(&mut scenario, config.as_deref(), members).err());
         // After an error, a key of a rate may be missing only because its value was wrong.
@@ -92,9 +95,8 @@ impl Prepared {
         // Without a valid configuration, it is unknown whether there are leaders.
         let assumed = config.is_none().then(|| Leaders::elected(members));
         let family = protocol.family.with_leaders(harness.leaders.as_ref().or(assumed.as_ref()));
-        let kinds = config.as_deref().map(Configured::message_kinds).unwrap_or_default();
-        check_faults(&scenario, members, &family, &kinds, &mut found);
-        found.extend(config.as_deref().map(|config| check_short_names(&scenario, config)).unwrap_or_default());
+        check_faults(&scenario, members, &family, config.as_deref(), &mut found);
+        found.extend(check_short_names(&scenario, config.as_deref(), &harness));
         if config.is_some() {
             found.extend(crate::prepare::abilities::problems(file, &harness, kind));
             found.extend(crate::file::open_load::problem(file, &harness));

@@ -45,11 +45,13 @@ fn parse_change(protocol: &ProtocolType, file: &ScenarioFile, fault: &Fault) -> 
     let op = |node: NodeId| Some((node, (protocol.parse_request)(&format!("{verb} {node}")).ok()?));
 
     let Some(ops) = nodes.into_iter().map(op).collect() else {
-        let instead = fault.sentence().replacen(verb, if verb == "join" { "restart" } else { "crash" }, 1);
-        return Err(format!("the members of `{}` never change; the nearest fault is `{instead}`", file.protocol));
+        return Err(format!(
+            "the members of `{}` never change: `crash` and `restart` stop and start a node",
+            file.protocol
+        ));
     };
-    let single = || format!("; a client requests each change, so write `{verb} n{} at 1s` for each", file.nodes);
-    fault.check_request().map_err(|(_, why)| why.split(':').next().unwrap_or_default().to_owned() + &single())?;
+    let why = "a client requests each change, so it occurs once and for one node: expected a line for each";
+    fault.check_request().map_err(|_| why.to_owned())?;
     Ok(GuestOp::OfTarget(ops))
 }
 

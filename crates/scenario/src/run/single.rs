@@ -144,8 +144,8 @@ impl Prepared {
         play(&self.script(lines, record), blueprint)
     }
 
-    /// Names a kind of message that the scenario relies on in vain. A protocol that lists its kinds has checked those of
-    /// the faults already.
+    /// Names a kind of message that the scenario relies on in vain. If the protocol lists its kinds, those of the
+    /// faults were checked already.
     fn unsent_kind(&self, of_connection: &[String], of_faults: &[String]) -> Option<String> {
         if let Some(kind) = of_connection.first() {
             return Some(format!("no node has sent `{kind}`, which `network.second_connection` names: see `trace`"));

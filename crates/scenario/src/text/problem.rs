@@ -72,6 +72,7 @@ impl Problem {
         let message = match allowed {
             [] => format!("unknown {what} `{found}`: there are none"),
             [_] => format!("unknown {what} `{found}`, expected {}{hint}", Problem::listed(allowed)),
+            [one, other] => format!("unknown {what} `{found}`, expected `{one}` or `{other}`{hint}"),
             _ => format!("unknown {what} `{found}`, expected one of {}{hint}", Problem::listed(allowed)),
         };
         Problem { kind: kind(found.to_owned()), ..Problem::at("", message) }

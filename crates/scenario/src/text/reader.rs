@@ -25,6 +25,14 @@ impl ReadError {
     fn under(self, key: &str) -> Self {
         ReadError(Box::new(self.0.under(key)))
     }
+
+    /// serde names only the first key that is missing, so the error lists all.
+    fn in_object(mut self, keys: &[&str]) -> Self {
+        if matches!(self.0.kind, ProblemKind::MissingKey(_)) && self.0.key.is_empty() && keys.len() > 1 {
+            self.0.message += &format!("; this object can have {}", Problem::listed(keys));
+        }
+        self
+    }
 }
 
 impl fmt::Display for ReadError {
@@ -141,9 +149,9 @@ macro_rules! forward {
 impl<'de> Deserializer<'de> for Reader<'_> {
     type Error = ReadError;
 
-    forward!(deserialize_u64: deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u128() deserialize_f32());
-    forward!(deserialize_u64: deserialize_i8() deserialize_i16() deserialize_i32() deserialize_i64() deserialize_i128());
-    forward!(deserialize_u64: deserialize_f64());
+    forward!(deserialize_u64: deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u128());
+    forward!(deserialize_u64: deserialize_i8() deserialize_i16() deserialize_i32() deserialize_i64());
+    forward!(deserialize_u64: deserialize_i128() deserialize_f32() deserialize_f64());
     forward!(deserialize_str: deserialize_char() deserialize_string() deserialize_identifier());
     forward!(deserialize_seq: deserialize_tuple(usize) deserialize_tuple_struct(&'static str, usize));
     forward!(deserialize_any: deserialize_bytes() deserialize_byte_buf() deserialize_ignored_any() deserialize_unit());
@@ -216,10 +224,10 @@ impl<'de> Deserializer<'de> for Reader<'_> {
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
-        _: &'static [&'static str],
+        keys: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, ReadError> {
-        de::VariantAccess::struct_variant(self, &[], visitor)
+        de::VariantAccess::struct_variant(self, keys, visitor)
     }
 
     /// A variant is its name alone, or an object with the name as its only key.
@@ -314,10 +322,10 @@ impl<'de> de::VariantAccess<'de> for Reader<'_> {
     }
 
     /// serde would also take a list, and give its items to the keys in their order.
-    fn struct_variant<V: Visitor<'de>>(self, _: &'static [&'static str], visitor: V) -> Result<V::Value, ReadError> {
+    fn struct_variant<V: Visitor<'de>>(self, keys: &'static [&'static str], visitor: V) -> Result<V::Value, ReadError> {
         if !self.value.is_object() && !self.value.is_null() {
             return Err(self.wrong(&"an object"));
         }
-        self.deserialize_map(visitor)
+        self.deserialize_map(visitor).map_err(|error| error.in_object(keys))
     }
 }

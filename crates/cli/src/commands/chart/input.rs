@@ -10,7 +10,7 @@ use crate::shared::read::{self, Kind};
 use crate::shared::{set_aside, vary};
 use serde_json::{Value, json};
 use splitbrain_core::spec::names::nearest;
-use splitbrain_experiment::{CRASHES, Experiment, Question, USUAL_SEEDS, short_text};
+use splitbrain_experiment::{CRASHES, Experiment, Question, USUAL_SEEDS, second_meaning_at, short_text};
 use splitbrain_report::run::{program, quoted};
 use splitbrain_scenario::{
     Problem, Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path, value_of_text,
@@ -57,6 +57,7 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
         let mut input =
             if has_scenarios { of_scenarios(catalog, paths, args)? } else { of_file(catalog, &paths[0], args)? };
         input.stem = args.name.clone().unwrap_or(input.stem);
+        check_short_names(&input.experiment, args)?;
         warn_of_missing_points(&input.experiment);
         warn_of_replaced_clients(&input.experiment, args);
         for point in &input.experiment.points {
@@ -65,6 +66,16 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
         inputs.push(input);
     }
     Ok(inputs)
+}
+
+/// The experiment has only the whole paths, so it cannot tell that an option had a name with two meanings.
+fn check_short_names(experiment: &Experiment, args: &ChartArgs) -> Result<(), Failure> {
+    let set = options::overrides(args);
+    for (name, values) in set.iter().chain(&args.vary).filter_map(|change| change.split_once('=')) {
+        let first = value_of_text(name, values.split([',', ':']).next().unwrap_or_default());
+        second_meaning_at(&experiment.points, name, &first).map(Failure::Bad).map_or(Ok(()), Err)?;
+    }
+    Ok(())
 }
 
 /// Returns the experiments that `--all` draws, ordered by name.

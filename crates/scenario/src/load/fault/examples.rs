@@ -7,10 +7,11 @@ use splitbrain_core::spec::outline::Outline;
 /// Three examples for some verbs, each with its meaning after `#`. Capitals stand for the verb and for the protocol's
 /// names. The first row is for an unknown verb.
 const EXAMPLES: &str = "\
-: crash n1,n2 at 2s for 1s # both are down from 2s to 3s; isolate n1 at 2s for 1s # it reaches no other node;\
-    loss 20% at 2s for 1s # on all links between nodes
-crash kill stop: VERB n1,n2 at 2s for 1s # both are down from 2s to 3s; VERB n1 when FACT x2 by any node forever # \
-    at the second such fact; { crash: random, every: 2s, for: 1s, disk: empty } # each returns without its data
+: crash n1,n2 at 2s for 1s # both are down from 2s to 3s; cut n1 from n2 at 2s for 1s # one link fails; \
+    { crash: n1, at: 2s, for: 1s, disk: empty } # it returns without its data
+crash kill stop: VERB n1,n2 at 2s for 1s # both are down from 2s to 3s; VERB emitter whenever FACT for 1s # \
+    the node of each such fact, and with `when` only of the first; \
+    { crash: random, every: 2s, for: 1s, disk: empty } # each returns without its data
 pause disk-stall disk-full disk-lie: VERB n1,n2 at 2s for 1s # from 2s to 3s; VERB random every 2s for 1s # a drawn \
     node each time; VERB n1 when FACT by n1 for 1s # from its first such fact
 restart reboot: VERB n1 at 2s # it starts, after a stop if it runs; VERB next every 2s # one node after another; \
@@ -44,7 +45,8 @@ walk: { type: walk, at: 0s, pace: 150ms }; { type: walk, at: 1s, for: 2s, pace: 
     { type: walk, at: 0s, pace: 150ms, no_crashes: true }
 action: { action: compact, target: n1, at: 2s } # of `config.actions`; { action: compact, target: all, at: 2s }; \
     { action: compact, target: next, every: 2s }
-damage: { damage: n1, files: '*', at: 2s }; { damage: n1, files: 'wal/*', at: 2s }; { damage: next, files: '*', every: 2s }
+damage: { damage: n1, files: '*', at: 2s }; { damage: n1, files: 'wal/*', at: 2s }; \
+    { damage: next, files: '*', every: 2s }
 failpoint: { failpoint: n1, call: sync, does: crash }; { failpoint: all, call: write, skip: 3, does: kill }; \
     { failpoint: n1, call: sync, does: crash, at: 2s, for: 1s } # armed at 2s, and then down for 1s";
 
@@ -60,7 +62,10 @@ pub(crate) struct Vocabulary<'v> {
 impl Vocabulary<'_> {
     /// Returns the lines that follow an error in a fault. The verb is the first word that was `understood`.
     pub fn help(&self, understood: &str, lists_facts: bool) -> String {
-        let verb = verbs::usual(understood.split(' ').next().unwrap_or_default()).unwrap_or_default();
+        let word = understood.split(' ').next().unwrap_or_default();
+        let verb = verbs::usual(word).unwrap_or_default();
+        let meaning =
+            if word.eq_ignore_ascii_case(verb) { String::new() } else { format!(" (`{word}` means `{verb}`)") };
         let mut rows = EXAMPLES.lines().filter_map(|row| row.split_once(": "));
         let (_, row) = rows.find(|(verbs, _)| verbs.split(' ').any(|it| it == verb)).expect("each verb has examples");
 
@@ -75,7 +80,7 @@ impl Vocabulary<'_> {
             ("MESSAGES", &messages),
         ];
 
-        let mut lines = Vec::from_iter((!verb.is_empty()).then(|| format!("understood: {understood}")));
+        let mut lines = Vec::from_iter((!verb.is_empty()).then(|| format!("understood: {understood}{meaning}")));
         lines.push("examples:".to_owned());
         let examples = names.iter().fold(row.to_owned(), |row, (mark, name)| row.replace(mark, name));
         lines.extend(examples.split(';').map(|example| format!("  - {}", example.trim().replace(" # ", "  # "))));

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! links    = [ messages ] [ "on" | "between" ] ( SHAPE | groups )
-//! messages = [ "of" | "on" ] [ "all" ] [ "the" ] ( "messages" | "message" | "links" | "link" )
+//! messages = [ "of" | "on" ] [ "all" ] [ "the" ] ( "messages" | "message" | "packets" | "links" | "link" )
 //! place    = "between" groups | "from" nodes [ "to" nodes ] | "to" nodes | [ "on" | "of" ] ( SHAPE | groups )
 //! ```
 //!
@@ -18,7 +18,7 @@ use splitbrain_core::node::Chance;
 use splitbrain_engine::faults::declared::Shape;
 
 const MESSAGES: &[&[&str]] =
-    &[&["of", "on", "?"], &["all", "?"], &["the", "?"], &["messages", "message", "links", "link"]];
+    &[&["of", "on", "?"], &["all", "?"], &["the", "?"], &["messages", "message", "packets", "links", "link"]];
 
 /// Takes groups. After `between`, `and` and a space are as clear as a bar.
 fn groups(words: &mut Words) -> Result<Groups, Refusal> {
@@ -106,6 +106,7 @@ pub(super) fn heal(verb: &str, words: &mut Words) -> Result<Value, Refusal> {
 pub(super) fn change(mut property: &str, words: &mut Words, keys: &mut Object) -> Result<Value, Refusal> {
     let (verb, is_time) = (property, ["latency", "delay"].contains(&property));
     let (mut amount, mut place, mut has_messages) = (None, None, false);
+    let is_about_all = !is_time && words.take_phrase(&[&["all"], &["the", "?"], &["messages", "packets"]]);
     while words.peek().is_some() {
         if amount.is_none()
             && let Some((preposition, found)) = words.amount(&["by", "to", "of"])
@@ -141,7 +142,8 @@ pub(super) fn change(mut property: &str, words: &mut Words, keys: &mut Object) -
     if amount.is_none() && is_time && key == Some("by") {
         property = "delay";
     }
-    let amount = amount.or_else(|| keys.remove(key?)).ok_or("it does not say by how much")?;
+    let amount =
+        amount.or_else(|| keys.remove(key?)).or(is_about_all.then(|| json!(1))).ok_or("it does not say by how much")?;
     if is_time && amount.is_string() && !super::is_time(&amount) {
         return Err(format!("found {amount}, expected a time").into());
     } else if !is_time && read::<Chance>(&amount).is_err() {

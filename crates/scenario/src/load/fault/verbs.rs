@@ -88,8 +88,10 @@ pub(super) fn unknown_verb(word: &str, stands_alone: bool) -> Refusal {
             "; in `[…]`, a sentence with a comma needs quotes".into()
         }
         None => {
-            let hint = slip_of(word, &all()).map(|verb| format!("; did you mean `{verb}`?")).unwrap_or_default();
-            format!(", expected one of {}{hint}", all().join(", "))
+            let hint = slip_of(&word.to_lowercase(), &all())
+                .map(|verb| format!("; did you mean `{verb}`?"))
+                .unwrap_or_default();
+            format!(", expected a verb first: {}{hint}", all().join(", "))
         }
     };
     format!("unknown fault `{word}`{rest}").into()

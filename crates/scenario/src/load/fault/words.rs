@@ -10,18 +10,23 @@
 //! Without one of these marks, `and` or a space separates the groups.
 
 use super::Refusal;
+use crate::text::reader::read;
 use serde_json::{Value, json};
 use splitbrain_core::node::{NodeId, NodeRole};
+use splitbrain_engine::faults::declared::{Party, Shape};
 
 /// The words that end a list of nodes, because another rule has them.
-const RESERVED: &str = ", | -> and from vs to by on of between the node nodes message messages link links clock is \
-    skew skews offset jump jumps drift drifts freeze freezes back backward backwards behind slow forward ahead fast";
+const RESERVED: &str = ", | -> and from vs to by on of between the node nodes message messages packets link links \
+    clock is skew skews offset jump jumps drift drifts freeze freezes back backward backwards behind slow forward \
+    ahead fast";
 
 /// The words of a subject.
 pub(super) struct Words<'n> {
     all: Vec<String>,
     /// The number of words that rules have taken.
     pub taken: usize,
+    /// The first word that was taken for a node although the cluster has no such name, and where that node begins.
+    unknown: Option<(usize, String)>,
     names: &'n [NodeRole],
 }
 
@@ -59,7 +64,7 @@ impl<'n> Words<'n> {
             text = tight.replace("] [", "][").replace("][", " | ").replace(['[', ']'], " ");
         }
         let all = text.replace(',', " , ").replace(" %", "%").split_whitespace().map(str::to_owned).collect();
-        Words { all, taken: 0, names }
+        Words { all, taken: 0, unknown: None, names }
     }
 
     pub fn peek(&self) -> Option<&str> {
@@ -76,9 +81,14 @@ impl<'n> Words<'n> {
         Some(word)
     }
 
-    /// Returns the words that rules have taken.
+    /// Returns the words that rules have taken, up to an unknown name.
     pub fn understood(&self) -> String {
-        self.all[..self.taken].join(" ").replace(" , ", ",")
+        self.all[..self.unknown.as_ref().map_or(self.taken, |(start, _)| *start)].join(" ").replace(" , ", ",")
+    }
+
+    /// Returns that name. It may be the cause of any later mistake.
+    pub fn unknown(&self) -> Option<&str> {
+        Some(&self.unknown.as_ref()?.1)
     }
 
     /// Returns the whole subject, with others in place of the words that were taken since `start`.
@@ -149,6 +159,10 @@ impl<'n> Words<'n> {
         }
 
         let mut name = self.next()?;
+        let is_word = name == "rest" || read::<Party>(&json!(name)).is_ok() || read::<Shape>(&json!(name)).is_ok();
+        if !is_word && !self.is_name(&name.replace('_', "-")) && !self.is_name(&name) {
+            self.unknown.get_or_insert((before, name.clone()));
+        }
         if name.eq_ignore_ascii_case("leader") && self.ahead(1).is_some() && self.take(&["of"]).is_some() {
             name = format!("leader of {}", self.next()?);
         }

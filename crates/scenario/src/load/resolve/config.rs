@@ -4,7 +4,7 @@ use crate::file::expect::Expect;
 use crate::file::scenario_file::ScenarioFile;
 use crate::load::aliases::{CONFIG_KEYS, move_units};
 use crate::load::names::{Vocabulary, check_counts};
-use crate::load::scenario::{Scenario, problem_of_stray};
+use crate::load::scenario::Scenario;
 use crate::protocol::erased::{Configured, ProtocolType};
 use crate::protocol::plan::plans;
 use crate::text::document::Object;
@@ -45,7 +45,7 @@ fn rename_keys(config: &mut Object, protocol: &ProtocolType) {
 }
 
 /// Moves the keys at the top of the document into `config`, if the protocol has them.
-pub(super) fn adopt_strays(scenario: &mut Scenario, protocol: &ProtocolType) {
+pub(crate) fn adopt_strays(scenario: &mut Scenario, protocol: &ProtocolType) {
     for (key, value) in std::mem::take(&mut scenario.unresolved.strays) {
         let file = &mut scenario.file;
         if key == "participants" {
@@ -56,7 +56,7 @@ pub(super) fn adopt_strays(scenario: &mut Scenario, protocol: &ProtocolType) {
                 scenario.problems.push(Problem::at(key, why));
             }
         } else if ["timeout", "backoff"].contains(&key.as_str()) {
-            scenario.problems.extend(problem_of_stray(&key, has_key(protocol, &key)));
+            scenario.problems.extend(scenario.problem_of_stray(&key, has_key(protocol, &key)));
         } else if own_key(protocol, &key).is_some() && !file.config.contains_key(&key) {
             // Until now, the clients had this key.
             if key == "keys" && !scenario.unresolved.workload.as_ref().is_some_and(|written| written.contains(&key)) {
@@ -66,7 +66,7 @@ pub(super) fn adopt_strays(scenario: &mut Scenario, protocol: &ProtocolType) {
         } else if let Some(written) = scenario.unresolved.workload.as_mut().filter(|_| key == "keys") {
             written.insert(key);
         } else {
-            scenario.problems.extend(problem_of_stray(&key, false));
+            scenario.problems.extend(scenario.problem_of_stray(&key, false));
         }
     }
 }
@@ -81,7 +81,7 @@ pub(super) fn complete(file: &mut ScenarioFile, protocol: &ProtocolType) {
 /// have any role, so the user must confirm it.
 fn roles_apart(key: &str, file: &ScenarioFile, protocol: &ProtocolType) -> Option<String> {
     let count = |role: &str| file.config.get(role).and_then(Value::as_u64);
-    let (proposers, learners) = (count("proposers").unwrap_or(1), count("learners").unwrap_or(0));
+    let (proposers, learners) = (count("proposers")?, count("learners").unwrap_or(0));
     let acceptors =
         count("acceptors").or_else(|| u64::from(file.nodes).checked_sub(proposers.checked_add(learners)?))?;
 

@@ -89,7 +89,7 @@ impl<'c> Cluster<'c> {
             Err(refusal) => (refusal.understood.clone(), false, Some(refusal)),
         };
 
-        if let Some(Refusal { why, readings, .. }) = refusal {
+        if let Some(Refusal { why, readings, key: inner, .. }) = refusal {
             // People paste what they see. If one reading does not work, the others would hide that there is a choice.
             if !readings.is_empty() && readings.iter().all(|reading| self.accepts(reading)) {
                 let text =
@@ -97,7 +97,7 @@ impl<'c> Cluster<'c> {
                 let lines = Vec::from_iter(readings.iter().map(text)).join(" or ");
                 return ReadFault { problems: vec![Problem::at(key, format!("{why}; write {lines}"))], ..read };
             }
-            read.problems = vec![Problem::at(key, why)];
+            read.problems = vec![Problem::at(format!("{key}{inner}"), why)];
         }
         if let Some(last) = read.problems.last_mut() {
             let vocabulary = self.protocol.as_ref().map(|it| Vocabulary { family: Some(&it.family), kinds: &it.kinds });
@@ -131,7 +131,13 @@ impl<'c> Cluster<'c> {
         let Statement { kind, mut keys, is_nested, is_between, .. } = statement;
         read.is_short = !is_nested;
 
-        self.replace_names(&mut keys, is_nested)?;
+        for (name, value) in &mut keys {
+            let key = if is_nested { format!(".{}.{name}", kind.word) } else { String::new() };
+            self.replace_names(name, value, is_nested).map_err(|refusal| Refusal { key, ..refusal })?;
+        }
+        if keys.get("peer").is_some_and(Value::is_array) {
+            rename(&mut keys, "peer", "peers");
+        }
         check_keys(kind.word, &keys)?;
         self.choose_lost_changes(kind.word, &mut keys);
         let has_list_of_times = keys.get("at").is_some_and(|at| !at.as_str().is_some_and(|text| text.contains("..")));
@@ -180,44 +186,26 @@ impl<'c> Cluster<'c> {
         }
     }
 
-    fn replace_names(&self, keys: &mut Object, is_nested: bool) -> Result<(), Refusal> {
-        let mut targets: Vec<&mut Value> = Vec::new();
-        let mut parties: Vec<&mut Value> = Vec::new();
-        for (key, value) in keys.iter_mut() {
-            match (key.as_str(), value) {
-                ("target" | "peer" | "by", value) => targets.push(value),
-                ("shape", Value::Object(shape)) => {
-                    for (name, value) in shape.iter_mut().filter(|(name, _)| SHAPES.contains(&name.as_str())) {
-                        match name.as_str() {
-                            "groups" => parties.extend(items(Some(value)).map(as_group)),
-                            "links" => parties.extend(
-                                items(Some(value)).filter_map(Value::as_object_mut).flat_map(Object::values_mut),
-                            ),
-                            _ => targets.push(value),
-                        }
-                    }
-                }
-                _ => {}
+    /// Replaces the names of zones and roles in the value of a key.
+    fn replace_names(&self, key: &str, value: &mut Value, is_nested: bool) -> Result<(), Refusal> {
+        match (key, value) {
+            ("shape", Value::Object(shape)) => {
+                shape.iter_mut().try_for_each(|(name, value)| self.replace_names(name, value, is_nested))
             }
-        }
-
-        for written in parties {
-            self.replace(written)?;
-        }
-        for written in targets {
-            self.replace(written)?;
-            let names = written.as_array().filter(|_| !is_nested).into_iter().flatten();
-            if let Some(word) = names.filter_map(Value::as_str).find(|name| read::<NodeId>(&json!(name)).is_err()) {
-                return Err(format!(
-                    "found `{word}` in a list, expected only nodes there, and a fault of its own for `{word}`"
-                )
-                .into());
+            ("groups", groups) => items(Some(groups)).try_for_each(|group| self.replace(as_group(group))),
+            ("links", links) => {
+                let mut ends = items(Some(links)).filter_map(Value::as_object_mut).flat_map(Object::values_mut);
+                ends.try_for_each(|end| self.replace(end))
             }
+            (key, target) if ["target", "peer", "by"].contains(&key) || SHAPES.contains(&key) => {
+                self.replace(target)?;
+                let mut names = target.as_array().filter(|_| !is_nested).into_iter().flatten();
+                let Some(Value::String(word)) = names.find(|name| read::<NodeId>(name).is_err()) else { return Ok(()) };
+                Err(format!("found `{word}` in a list, expected only nodes there, and a fault of its own for `{word}`")
+                    .into())
+            }
+            _ => Ok(()),
         }
-        if keys.get("peer").is_some_and(Value::is_array) {
-            rename(keys, "peer", "peers");
-        }
-        Ok(())
     }
 
     /// Replaces a name, or each name in a list.
