@@ -2,8 +2,7 @@
 
 usage: binaries.py PROGRAM FOLDER [SYSTEM [WORD]]
 
-It fails if the shares of served requests are more than ten points apart, apart from a known miss.
-docs/real-networks.md has the results.
+It fails if the shares of served requests are more than ten points apart. docs/real-networks.md has the results.
 
 FOLDER keeps the runs of the binaries, so a second call runs only the presets. WORD selects the faults that contain it.
 """
@@ -29,9 +28,6 @@ TIMES = {"etcd": (5, 6, 10), "nats": (20, 15, 20)}
 
 # The time of a binary begins when it is ready.
 START_OF_BINARIES = 3
-
-# The misses that docs/real-networks.md explains, with their distance. Such a one must not grow.
-KNOWN_MISSES = {("nats", "cut leader from follower"): 13}
 
 FAULTS = {
     "disks": [
@@ -83,7 +79,7 @@ def served_by_binary(program, folder, system, fault, seed):
 
 
 def compare(program, folder, system, fault):
-    """Prints a row of the table, and returns whether it is no new miss."""
+    """Prints a row of the table, and returns whether the two agree."""
     binary, error = [], math.inf
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         while error > ERROR_MAX and len(binary) < BATCH * BATCHES_MAX:
@@ -93,9 +89,10 @@ def compare(program, folder, system, fault):
         preset = list(pool.map(lambda seed: served(program, PRESETS[system], system, fault, seed), range(SEEDS)))
 
     real, predicted = statistics.mean(binary), statistics.mean(preset)
-    miss = "" if abs(real - predicted) <= POINTS else "; MISSES"
+    agrees = abs(real - predicted) <= POINTS
+    miss = "" if agrees else "; MISSES"
     print(f"{system}, {fault}: {real:.0f} ± {error:.0f} %, preset {predicted:.0f} %{miss}", flush=True)
-    return abs(real - predicted) <= KNOWN_MISSES.get((system, fault), POINTS)
+    return agrees
 
 
 def main(program, folder, system=None, word=""):

@@ -21,6 +21,8 @@ from conditions import KNOWN, KNOWN_MISSES, TEST_SET, TUNING_SET, name
 # A trial mostly waits, so several can share the processors. The calm time before each shows what that costs.
 TRIALS_AT_ONCE = 4
 SEEDS, SEEDS_OF_SERVERS = 60, 9
+# With 60 seeds, the median of an outage varies by a tenth.
+SEEDS_OF_OUTAGES = 240
 
 
 def trials_of(condition):
@@ -56,7 +58,8 @@ def predictions(program, condition, as_server):
     if condition["system"] == "stream":
         return {"model": figures([predict.of_stream(program, condition, seed) for seed in range(SEEDS)])}
 
-    found = {"preset": figures([predict.of_cluster(program, condition, seed) for seed in range(SEEDS)])}
+    seeds = range(SEEDS_OF_OUTAGES if condition["fault"] else SEEDS)
+    found = {"preset": figures([predict.of_cluster(program, condition, seed) for seed in seeds])}
     if as_server:
         seeds = range(SEEDS_OF_SERVERS)
         found["server"] = figures([predict.of_cluster(program, condition, seed, predict.AS_SERVER) for seed in seeds])

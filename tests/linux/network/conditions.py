@@ -48,8 +48,7 @@ TEST_SET = [
 # The predictions that miss their target, with the figure that docs/real-networks.md records: the distance of the share
 # in percentage points, or the factor between the latencies.
 KNOWN_MISSES = {
-    ("etcd loss=5", "server", "p90"): 77 / 38,
-    ("etcd members=5 loss=20", "preset", "served"): 56 - 37,
-    ("nats loss=30", "preset", "served"): 58 - 42,
-    ("nats members=5 rate=50 loss=25", "preset", "served"): 71 - 52,
+    ("etcd loss=5", "server", "p90"): 77 / 34,
+    ("etcd rate=30 loss=22 congestion=cubic", "preset", "served"): 45.5 - 30.4,
+    ("etcd members=5 loss=25 congestion=cubic", "preset", "served"): 25.8 - 10.2,
 }

@@ -7,7 +7,7 @@ config:
     --cluster nats://${address}:6222 --routes ${nodes:nats://${address}:6222}
   cluster_setup: python3 -S ./nats_driver.py ${count}
   driver: python3 -S ./nats_driver.py
-  driver_timeout: 1s
+  driver_timeout: 1100ms
   operations: [get, put]
   facts: { leader: new stream leader for }
   ready: { log: Server is ready }

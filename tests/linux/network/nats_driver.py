@@ -6,8 +6,8 @@ import socket
 import sys
 import time
 
-# Just below the deadline, so that the next request finds this driver free.
-TIMEOUT = 0.999
+# Just above that of the workload, because only a silent node makes its clients move on.
+TIMEOUT = 1.05
 
 
 class Connection:
