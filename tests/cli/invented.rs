@@ -208,14 +208,23 @@ fn a_preset_ignores_the_faults_that_its_system_ignores() {
 
 #[test]
 fn every_example_of_a_section_is_valid() {
-    for section in ["netwrk", "network", "disk", "workload", "expect"] {
-        let protocol = if section == "expect" { "paxos" } else { "raft" };
-        let with = |line: &str| {
-            splitbrain(&["validate", &file("section", format!("protocol: {protocol}\nnodes: 3\n{line}\n"))])
-        };
+    for section in ["netwrk", "network", "disk", "workload", "run", "expect"] {
+        let with =
+            |line: &str| splitbrain(&["validate", &file("section", format!("protocol: raft\nnodes: 3\n{line}\n"))]);
         let err = with(&format!("{section}: {{ nonsense: 1 }}")).err;
         let examples = Vec::from_iter(err.lines().skip_while(|line| line.trim() != "examples:").skip(1));
         assert_eq!(examples.len(), 3, "{err}");
         examples.iter().for_each(|example| assert_eq!(with(example.trim()).code, 0, "{example}"));
     }
+}
+
+#[test]
+fn the_word_zone_goes_only_with_the_name_of_one() {
+    let resolved = |fault: &str| {
+        let scenario = json!({ "protocol": "raft", "nodes": 3, "zones": { "a": ["n1", "n2"] }, "faults": [fault] });
+        on(&["validate", "--resolved"], &scenario).out
+    };
+    let usual = resolved("crash n1,n2 at 1s");
+    assert!(!usual.is_empty() && ["crash zone a at 1s", "crash the a region at 1s"].map(resolved) == [&*usual; 2]);
+    assert_eq!(["crash leader zone at 1s", "crash zone n1 at 1s"].map(resolved), [""; 2]);
 }

@@ -6,7 +6,7 @@ use splitbrain_core::spec::escape::QUOTE;
 
 /// The examples of each section. The first ones are for an unknown key outside of all sections.
 #[rustfmt::skip]
-const EXAMPLES: [(&str, [&str; 3]); 5] = [
+const EXAMPLES: [(&str, [&str; 3]); 6] = [
     ("", [
         "disk: { sync: 1ms..5ms }",
         "network: { zones: { east: [n1, n2], west: [n3] }, rtt: { east: { west: 80ms } } }",
@@ -16,6 +16,11 @@ const EXAMPLES: [(&str, [&str; 3]); 5] = [
         "network: { latency: 10ms..30ms, loss: 2%, duplication: 1%, transport: tcp }",
         "network: { zones: { east: [n1, n2], west: [n3] }, rtt: { east: { west: 80ms } } }",
         "network: { overrides: [{ between: [n1, all], network: { latency: 50ms } }] }",
+    ]),
+    ("run", [
+        "duration: 12s",
+        "run: { for: 12s, after_faults: 2s }",
+        "run: { survivors: all }  # every node heals when the faults end",
     ]),
     ("disk", [
         "disk: { sync: 2ms }",
@@ -30,7 +35,7 @@ const EXAMPLES: [(&str, [&str; 3]); 5] = [
     ("expect", [
         "expect: { holds: [all] }  # the default: every guarantee of safety and of progress",
         "expect: { availability-at-least: 99%, latency-p99-at-most: 200ms, unavailable-at-most: 2s }",
-        "expect: { violates: agreement }  # the name of one check that must fail",
+        "expect: { violates: durable-before-send }  # the name of one check that must fail",
     ]),
 ];
 

@@ -231,7 +231,11 @@ impl Parts {
         let keys = match written {
             Value::String(text) => {
                 let understood = text.split_whitespace().next().unwrap_or_default().to_owned();
-                let sentence = Sentence::parse(text).map_err(|why| Refusal { understood, ..why.into() })?;
+                let sentence = Sentence::parse(text).map_err(|why| match Verb::named(&understood) {
+                    Some(_) => Refusal { understood, ..why.into() },
+                    // Without this, the user would learn of the verb only at the next attempt.
+                    None => format!("{why}; each begins with a verb: {}", verbs::all().join(", ")).into(),
+                })?;
                 let Sentence { verb, subject, clauses, openers } = sentence;
                 let subject = if subject.is_empty() { Value::Null } else { subject.into() };
                 return Ok(Parts {

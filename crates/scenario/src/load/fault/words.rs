@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! node   = [ "the" | "a" | "an" ] [ "node" | "nodes" ] name [ "node" | "nodes" ]
-//! name   = NAME | "leader of" GROUP | "all others"
+//! name   = NAME | "zone" NAME | NAME "zone" | "leader of" GROUP | "all others"
 //! nodes  = node { [ "," | "and" ] node }
 //! groups = nodes { ( "|" | "/" | "from" | "vs" | "<->" ) nodes } | nodes "->" nodes
 //! ```
@@ -148,6 +148,9 @@ impl<'n> Words<'n> {
         });
         self.take(if precedes_noun { &["the", "a", "an"] } else { &["the"] });
         self.take(&["node", "nodes"]);
+        if self.ahead(1).is_some_and(|next| self.is_name(next)) {
+            self.take(&["zone", "region"]);
+        }
 
         if self.take_phrase(&[&["all"], &["others"]]) {
             return Some("others".to_owned());
@@ -166,7 +169,7 @@ impl<'n> Words<'n> {
         if name.eq_ignore_ascii_case("leader") && self.ahead(1).is_some() && self.take(&["of"]).is_some() {
             name = format!("leader of {}", self.next()?);
         }
-        self.take(&["node", "nodes"]);
+        self.take(if self.is_name(&name) { &["node", "nodes", "zone", "region"] } else { &["node", "nodes"] });
         Some(name)
     }
 
