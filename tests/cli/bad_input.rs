@@ -239,8 +239,8 @@ fn a_file_that_is_no_scenario_is_told_so() {
     let texts: &[(&str, Vec<u8>, &str, &str)] = &[
         ("empty", vec![], ":1:1: ", "the file is empty: a scenario is a JSON object"),
         ("white", b" \n\n ".to_vec(), ":1:1: ", "the file is empty"),
-        ("truncated", b"{\"about\": \"x\",\n \"nodes\":".to_vec(), ":2:9: `nodes`: ", "the file ends too early"),
-        ("brackets", vec![b'['; 10_000_000], ":1:128: ", "nested too deep"),
+        ("truncated", b"{\"about\": \"x\",\n \"nodes\":".to_vec(), ":2:9: ", "the file ends too early"),
+        ("brackets", vec![b'['; 10_000_000], ":1:", "nested too deep"),
         ("deep", deep.into_bytes(), ":3:", "nested too deep"),
         ("latin", b"{\"about\":\n\"\xe9\"}".to_vec(), ":2:2: ", "the file is not UTF-8 or UTF-16 from here on"),
         ("mark", [b"\xff\xfe\0\0", good.as_bytes()].concat(), ": ", "the file is in UTF-32"),

@@ -176,7 +176,7 @@ fn what_if_takes_the_same_words() {
         ("crash n9 at 1s", "expected n1 to n3"),
         ("heal n1 n9 at 1s", "expected n1 to n3"),
         ("crash n1 at 11s", "not before the faults end"),
-        ("restart n1 at 1s for 1s", "leave `for` out"),
+        ("restart n1 at 1s for 1s", "a restart takes no time"),
         ("request all get at 1s", "expected a single node"),
         ("request n1 fly at 1s", "`fly`"),
         ("plant moths at 1s", "`moths`"),

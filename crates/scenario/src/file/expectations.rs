@@ -61,7 +61,7 @@ impl<'de> Deserialize<'de> for Expectations {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut section = Value::deserialize(deserializer)?;
         let limits = Expectations::take_limits(&mut section);
-        let fixed = read(&section).map_err(|error| D::Error::custom(error))?;
+        let fixed = read(&section).map_err(D::Error::custom)?;
         Ok(Expectations { fixed, limits })
     }
 }

@@ -142,9 +142,9 @@ fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, Strin
             *here = json!({});
         }
         // A path need not name the distribution.
-        let names =
+        let mut names =
             here.as_object().into_iter().flat_map(Object::keys).filter(|name| meant(name, &DISTRIBUTIONS).is_some());
-        if let Some(name) = names.last().filter(|_| is_delay && !is_choice).cloned() {
+        if let Some(name) = names.next_back().filter(|_| is_delay && !is_choice).cloned() {
             here = &mut here[name];
         }
 

@@ -59,6 +59,9 @@ fn of_syntax(kind: &ParseErrorKind, text: &str, at: usize) -> Problem {
             wrong(text.floor_char_boundary(end), "the file ends too early, inside an object")
         }
         (Kind::UnterminatedArray, _) => wrong(text.floor_char_boundary(end), "the file ends too early, inside a list"),
+        (Kind::ExpectedObjectValue, None) => {
+            wrong(text.floor_char_boundary(end), "the file ends too early, after a key")
+        }
         (Kind::UnterminatedCommentBlock, _) => wrong(at, "this comment never ends: expected `*/`"),
         (_, Some('#')) => wrong(at, "a comment begins with `//` or `/*`, not with `#`"),
         (_, Some('\'' | '“' | '”' | '„' | '‘' | '’')) => wrong(at, "expected straight double quotes: `\"`"),
@@ -79,6 +82,12 @@ fn convert(syntax: &Syntax, cursor: &mut Cursor, depth: usize, is_for_program: b
         Syntax::Array(_) | Syntax::Object(_) if depth == DEPTH_MAX => return Err(too_deep(syntax.start())),
         Syntax::NullKeyword(_) => (Value::Null, Inside::Plain),
         Syntax::BooleanLit(literal) => (literal.value.into(), Inside::Plain),
+        // The parser allows these, so a missing quote could swallow the next lines.
+        Syntax::StringLit(literal) if let Some(index) = literal.text(cursor.text).find(|it: char| it < ' ') => {
+            let why =
+                "found a line break or another control character in a text, expected `\"` or an escape like `\\n`";
+            return Err(Problem { at: wrong(syntax.start() + index, "").at, ..Problem::at(cursor.path.clone(), why) });
+        }
         Syntax::StringLit(literal) => (literal.value.as_ref().into(), Inside::Plain),
         Syntax::NumberLit(literal) => {
             let why = || wrong(syntax.start(), format!("found `{}`, expected a number of JSON", literal.value));

@@ -26,7 +26,7 @@ pub(crate) enum Inside {
 
 /// The path of the value that a reader is in, and the duplicate keys so far.
 pub(crate) struct Cursor<'t> {
-    text: &'t str,
+    pub text: &'t str,
     pub path: String,
     pub duplicates: Vec<Problem>,
 }

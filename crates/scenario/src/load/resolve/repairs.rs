@@ -1,6 +1,7 @@
 //! Finds the faults that cannot do what their words suggest, because of what else the scenario has.
 
 use crate::file::scenario_file::ScenarioFile;
+use crate::load::fault::examples::Vocabulary;
 use crate::load::scenario::Scenario;
 use crate::text::problem::Problem;
 use splitbrain_core::compact::CompactSort;
@@ -42,7 +43,7 @@ pub(super) fn useless_recovery(file: &ScenarioFile) -> Option<Problem> {
     };
     let (place, fault) = file.faults.iter().enumerate().find(|(_, fault)| is_recovery(fault) && is_useless(fault))?;
     let why = format!("no fault stops {}; `restart` stops and starts a node, and `resume` ends a pause", fault.target?);
-    Some(Problem::at(format!("faults[{place}]"), why))
+    Some(Problem::at(format!("faults[{place}]"), why + &Vocabulary::default().help("restart", false)))
 }
 
 /// Returns a remark for the first `heal` and the first `resume` that have nothing to end, for the first sentence whose
