@@ -105,7 +105,7 @@ impl Timers {
     /// The timer expires after `length`, measured by `clock`. `sequence` is its position in the order of events.
     ///
     /// Returns the time if the caller must queue an event. The caller then passes the event's key
-    /// to [`Timers::queued`]. Returns `None` if the event in the queue is early enough.
+    /// to [`Timers::on_queued`]. Returns `None` if the event in the queue is early enough.
     #[inline]
     pub fn set(&mut self, timer: TimerId, length: Nanos, now: Nanos, clock: Clock, sequence: u64) -> Option<Nanos> {
         let named = &mut self.named[timer.0 as usize];

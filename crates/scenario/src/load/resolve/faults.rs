@@ -138,7 +138,8 @@ impl<'c> Cluster<'c> {
         if keys.get("peer").is_some_and(Value::is_array) {
             rename(&mut keys, "peer", "peers");
         }
-        check_keys(kind.word, &keys)?;
+        let inner = if is_nested { format!(".{}", kind.word) } else { String::new() };
+        check_keys(kind.word, &keys).map_err(|refusal| Refusal { key: inner, ..refusal })?;
         self.choose_lost_changes(kind.word, &mut keys);
         let has_list_of_times = keys.get("at").is_some_and(|at| !at.as_str().is_some_and(|text| text.contains("..")));
         let says_whose_fact = is_nested || keys.contains_key("by");
