@@ -44,7 +44,8 @@ fn changed(name: &str, changes: &[[&str; 2]]) -> PathBuf {
 }
 
 /// A name, the slip, and what the result must say.
-const SLIPS: [(&str, &[[&str; 2]], &str); 15] = [
+const SLIPS: [(&str, &[[&str; 2]], &str); 16] = [
+    ("dropped", &[["n.role", "n"]], "s.js:21: `one leader` takes the nodes, but reads no field"),
     ("dot", &[["n.role", "n.rolle"]], "s.js:21: `rolle` is read, but no `node` has it; did you mean `role`?"),
     ("pattern", &[["(n) => n.role", "({ rolle }) => rolle"]], "s.js:21: `rolle` is read"),
     ("string", &[["n.role", "n['rolle']"]], "s.js:21: `rolle` is read"),
@@ -217,6 +218,16 @@ fn the_correct_scripts_pass_a_default_hunt_without_a_warning() {
             "{}",
             ran.out
         );
+    }
+}
+
+#[test]
+fn a_property_may_leave_the_nodes_alone_or_be_optional() {
+    let counts = ["nodes.filter((n) => n.role === \"leader\").length <= 1", "nodes.length <= 3"];
+    let also = ["always: {", "always: { roles: (nodes) => nodes.every((n) => n.role),"];
+    let optional = ["  always", "  optional: [\"one leader\"],\n  always"];
+    for (name, changes) in [("counts", &[counts, also][..]), ("optional", &[["n.role", "n"], also, optional])] {
+        expect_in(&changed(name, changes), "hunt s.js --seeds 0..8", 0, "verdict    pass");
     }
 }
 

@@ -251,6 +251,7 @@ impl Interpreter {
             |this, is_repeat| {
                 this.step.replace(call.step.clone());
                 let state = this.observe((program, call.function), |shared| {
+                    shared.record.borrow_mut().ran();
                     let (owner, (name, argument)) = (shared.root(call.owner), call.argument);
                     let state = call.state.map(|state| restore(shared, state, owner)).transpose()?;
                     let (node, from) = (call.node.index(), call.from.map(NodeId::index));
@@ -280,7 +281,11 @@ impl Interpreter {
         let result = self.call(function, is_repeated, |this, is_repeat| {
             this.observe((program, function), |shared| {
                 let holds = ask(shared, &sight, (function, is_repeat), None);
-                reads.set(shared.reads.take());
+                let own = shared.reads.take();
+                if holds.is_ok() && (!own.is_empty() || needs_no_field(shared, &sight, function)?) {
+                    shared.record.borrow_mut().ran();
+                }
+                reads.set(own);
                 holds
             })
         });
@@ -341,6 +346,16 @@ fn ask<'js>(
     let holds = shared.function("holds")?.call((function.0, is_repeat, sight.show_memories(shared)?, given));
     shared.sight.take();
     holds
+}
+
+/// Returns whether a property that has read nothing is meant so, because it leaves the nodes in their list.
+fn needs_no_field(shared: &Shared, sight: &Sight, function: Function) -> rquickjs::Result<bool> {
+    // Only the reads of a plain object are seen.
+    if sight.memories.iter().flatten().any(|state| state.data().as_object().is_none()) {
+        return Ok(true);
+    }
+    let takes_node: bool = shared.function("takesNode")?.call((function.0, sight.show_memories(shared)?))?;
+    Ok(!takes_node && sight.memories.iter().any(Option::is_some))
 }
 
 /// Returns a function that runs the top of a script.

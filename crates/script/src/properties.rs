@@ -49,6 +49,10 @@ pub(crate) struct History {
 }
 
 impl Reads {
+    pub fn is_empty(&self) -> bool {
+        self.fields.is_empty() && !self.needs_all && !self.needs_disks && !self.needs_history
+    }
+
     pub fn note(&mut self, field: &Data) {
         if !self.needs_all && !self.fields.contains(field) {
             self.fields.push(field.clone());

@@ -54,6 +54,11 @@ impl Record {
 
     pub fn begin_call(&mut self, Function(function): Function) {
         self.function = function;
+    }
+
+    /// Notes that the running function has done its job.
+    pub fn ran(&mut self) {
+        let function = self.function;
         self.note(Event::Ran(function), |_| Use::Ran(function));
     }
 

@@ -4,7 +4,7 @@
 //! may have left out the fault that they need. A *probe* decides. It is a short hunt without assumptions, in which no
 //! property can end a run.
 
-use crate::script::{Function, Program, Script};
+use crate::script::{Description, Function, Program, Script};
 use crate::source::Word;
 use serde_json::json;
 use splitbrain_core::node::NodeId;
@@ -182,6 +182,13 @@ impl Script {
         idle.map(|((line, name), _)| (name, line)).collect()
     }
 
+    /// Returns the name and the line of each safety property that has taken nodes, but has never read a field.
+    fn blind_properties(&self, all: &Usage) -> Vec<(&str, usize)> {
+        let Description { always, places, .. } = &self.description;
+        let blind = always.iter().filter(|it| !all.contains(&Use::Ran(it.function.0)) && !self.is_optional(&it.name));
+        blind.map(|it| (it.name.as_str(), places[it.function.0].line)).collect()
+    }
+
     fn exercised(&self, usage: &Usage) -> Vec<String> {
         let handlers = self.handlers(usage);
         let (run, all) = (handlers.values().filter(|has_run| **has_run).count(), handlers.len());
@@ -198,7 +205,9 @@ impl Script {
     /// Returns whether further runs could clear a field.
     fn has_suspects(&self, usage: &Usage, all: &Usage, nodes: u32) -> bool {
         let can_exist = |miss: &Miss| miss.owner != ANY_OBJECT && FIXED.iter().all(|(owner, _)| *owner != miss.owner);
-        self.misses(usage, all, nodes).iter().any(can_exist) || !self.unread(usage, all).is_empty()
+        self.misses(usage, all, nodes).iter().any(can_exist)
+            || !self.unread(usage, all).is_empty()
+            || !self.blind_properties(all).is_empty()
     }
 
     /// Returns the reads in `usage` that find their field nowhere in `all`.
@@ -254,6 +263,10 @@ impl Script {
                 self.meant(owner, field, all).map_or(advice(field), |meant| format!("; did you mean `{meant}`?"));
             let owner = if *owner == ANY_OBJECT { ANY_OBJECT.to_owned() } else { format!("`{owner}`") };
             review.slips.push(format!("{file}:{line}: `{field}` is read, but no {owner} has it{hint}"));
+        }
+
+        for (name, line) in self.blind_properties(all) {
+            review.slips.push(format!("{file}:{line}: `{name}` takes the nodes, but reads no field{}", advice(name)));
         }
 
         for (field, (owner, meant)) in self.unread(usage, all) {

@@ -56,7 +56,7 @@ pub(crate) struct Description {
     pub nodes: u32,
     /// A script without roles has one without a name.
     pub roles: Vec<Role>,
-    always: Vec<Property>,
+    pub always: Vec<Property>,
     sometimes: Vec<Property>,
     eventually: Vec<Property>,
     constraint: Option<Function>,
@@ -88,9 +88,9 @@ pub(crate) struct Role {
 }
 
 #[derive(Deserialize)]
-struct Property {
-    name: String,
-    function: Function,
+pub(crate) struct Property {
+    pub name: String,
+    pub function: Function,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]

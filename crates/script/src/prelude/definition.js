@@ -197,8 +197,9 @@ class Definition {
 
     expect(Array.isArray(optional), "optional", optional, "an array with names of fields and handlers");
     const handlers = roles.flatMap((role) => Object.keys({ ...role.messages, ...role.timers, ...role.requests }));
+    const names = [...handlers, ...words, ...always.map((property) => property.name)];
     for (const name of optional) {
-      expect(handlers.includes(name) || words.includes(name), "optional", name, "a field or a handler of the script");
+      expect(names.includes(name), "optional", name, "a field or a handler of the script, or a property of `always`");
     }
 
     const keys = plainData("scenario", scenario);

@@ -192,6 +192,23 @@ const host = {
     return verdict(functionAt(index, isRepeat)(cluster.listed(memories), new More(given)));
   },
 
+  /** @type {(index: number, memories: unknown[]) => boolean} */
+  takesNode(index, memories) {
+    let hasTaken = false;
+    /** @type {(list: any) => unknown} */
+    const watched = (list) =>
+      new OwnProxy([], {
+        has: (_, key) => key in list,
+        get(_, key) {
+          const value = list[key];
+          hasTaken ||= value !== undefined && memories.includes(value);
+          return Array.isArray(value) ? watched(value) : value;
+        },
+      });
+    functionAt(index, false)(watched(cluster.listed(memories)), new More({ memories }));
+    return hasTaken;
+  },
+
   /** @type {(index: number, isRepeat: boolean, state: object) => unknown} */
   isWithin: (index, isRepeat, state) => verdict(functionAt(index, isRepeat)(state)),
 };
