@@ -205,7 +205,7 @@ const host = {
           return Array.isArray(value) ? watched(value) : value;
         },
       });
-    functionAt(index, false)(watched(cluster.listed(memories)), new More({ memories }));
+    functionAt(index, false)(watched(cluster.listed(memories)), new More({}));
     return hasTaken;
   },
 
