@@ -32,6 +32,10 @@ fn one(error: &ScenarioError, problem: &Problem, renderer: &Renderer) -> String 
     let first = lines.next().unwrap_or_default();
     let help = String::from_iter(lines.map(|line| format!("\n  {line}")));
 
+    // A start that has failed quotes a log, which must follow its sentence.
+    let quotes_log = problem.key == "config" && first.ends_with(':');
+    let (first, help) = if quotes_log { (message.as_str(), String::new()) } else { (first, help) };
+
     let place = error.text.as_deref().zip(problem.at.clone());
     let Some((text, at)) = place else { return format!("error: {origin}: {first}{help}") };
     let (line, column) = error.position(problem).unwrap_or((1, 1));
