@@ -2,7 +2,7 @@
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use splitbrain_core::spec::escape;
-use splitbrain_scenario::{Problem, ScenarioError};
+use splitbrain_scenario::{Problem, ProblemKind, ScenarioError};
 use std::ops::Range;
 
 /// The maximum number of errors shown.
@@ -32,8 +32,8 @@ fn one(error: &ScenarioError, problem: &Problem, renderer: &Renderer) -> String 
     let first = lines.next().unwrap_or_default();
     let help = String::from_iter(lines.map(|line| format!("\n  {line}")));
 
-    // A start that has failed quotes a log, which must follow its sentence.
-    let quotes_log = problem.key == "config" && first.ends_with(':');
+    // A log must follow its sentence.
+    let quotes_log = problem.kind == ProblemKind::NoStart;
     let (first, help) = if quotes_log { (message.as_str(), String::new()) } else { (first, help) };
 
     let place = error.text.as_deref().zip(problem.at.clone());

@@ -3,7 +3,7 @@
 use crate::file::scenario_file::{RunConfig, ScenarioFile};
 use crate::judge::observations::RunOptions;
 use crate::prepare::prepared::Prepared;
-use crate::text::problem::{Problem, ScenarioError};
+use crate::text::problem::{Problem, ProblemKind, ScenarioError};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::monitor::{Obstacle, Progress};
 use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
@@ -31,14 +31,17 @@ impl Prepared {
 
         let calm = Prepared::of(self.protocol(), self.declared.with_file(file)?)?;
         let run = calm.run_once(0, &mut RunOptions { progress, ..RunOptions::default() });
-        let why = match (run.summary.ending, run.observations.obstacle) {
+        let problem = match (run.summary.ending, run.observations.obstacle) {
             (Ending::Completed, _) => None,
-            (_, Some(Obstacle::NoStart(why))) => Some(why),
-            (Ending::Stalled(reasons), _) if declared.expect.stalls.is_none() => {
-                Some(format!("no operation succeeds, even without faults: {}", reasons.join("; ")))
+            (_, Some(Obstacle::NoStart(why))) => {
+                Some(Problem { kind: ProblemKind::NoStart, ..Problem::at("config", why) })
             }
+            (Ending::Stalled(reasons), _) if declared.expect.stalls.is_none() => Some(Problem::at(
+                "config",
+                format!("no operation succeeds, even without faults: {}", reasons.join("; ")),
+            )),
             _ => None,
         };
-        why.map_or(Ok(()), |why| Err(self.scenario.error(vec![Problem::at("config", why)])))
+        problem.map_or(Ok(()), |problem| Err(self.scenario.error(vec![problem])))
     }
 }

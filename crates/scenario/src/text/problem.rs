@@ -20,6 +20,8 @@ pub enum ProblemKind {
     MissingValue,
     /// Objects and lists are nested too deeply.
     TooDeep,
+    /// The nodes do not start. The message may end with their log.
+    NoStart,
     /// Any other error.
     Other,
 }
