@@ -44,7 +44,7 @@ fn changed(name: &str, changes: &[[&str; 2]]) -> PathBuf {
 }
 
 /// A name, the slip, and what the result must say.
-const SLIPS: [(&str, &[[&str; 2]], &str); 16] = [
+const SLIPS: [(&str, &[[&str; 2]], &str); 21] = [
     ("dropped", &[["n.role", "n"]], "s.js:21: `one leader` takes the nodes, but reads no field"),
     ("dot", &[["n.role", "n.rolle"]], "s.js:21: `rolle` is read, but no `node` has it; did you mean `role`?"),
     ("pattern", &[["(n) => n.role", "({ rolle }) => rolle"]], "s.js:21: `rolle` is read"),
@@ -72,6 +72,11 @@ const SLIPS: [(&str, &[[&str; 2]], &str); 16] = [
     ("in", &[["n.role ===", "'rolle' in n && n.role ==="]], "s.js:21: `rolle` is read"),
     ("local", &[["nodes.filter((n) => n.role", "nodes.filter((n) => ({ is: n.role }).si"]], "no object has it"),
     ("constant", &[["protocol({", "const A = { few: 1 }; protocol({"], [">= 1", ">= A.fwe"]], "s.js:18: `fwe` is read"),
+    ("compared", &[["=== \"leader", "=== \"leadr"]], "s.js:21: \"leadr\" is compared, but only \"leader\" is a value"),
+    ("assigned", &[["role = \"leader", "role = \"laeder"]], "s.js:21: \"leader\" is compared, but only \"laeder\" is"),
+    ("reversed", &[["n.role === \"leader\"", "'leaderr' == n.role"]], "s.js:21: \"leaderr\" is compared"),
+    ("arrow", &[["n.role === \"leader\"", "{ n.role === 'leader'; }"]], "s.js:21: the callback of `filter` has braces"),
+    ("function", &[["(n) => n.role === \"leader\"", "function (n) { n.role === 'leader'; }"]], "but no `return`"),
     ("handler", &[["cx.send(", "if (m.term > 1) cx.send("]], "s.js:16: the handler `Vote` never runs"),
 ];
 
@@ -137,7 +142,15 @@ fn a_correct_script_gets_no_alarm() {
         ["node.term = 1;", "node.term = node.seen[node.role] ?? node.seen.n2 ?? ({ stand: 1 })[node.role] ?? 1;"],
     ];
     let named = [["n.role ===", "!n.never && n.role ==="], ["    Ask(", "    Later() {},\n    Ask("]];
-    let cases: [(&str, &[[&str; 2]], &str, &str); 5] = [
+    let strings = [
+        ["node.term = 1;", "node.term = ['ready', 'v1a1'].some((it) => { if (it === 'reads') return true; }) ? 2 : 1;"],
+        [
+            "if (m.term ===",
+            "if (typeof m !== 'string' && node.role !== 'v1a2' && node.role !== 'learner' && m.term ===",
+        ],
+    ];
+    let cases: [(&str, &[[&str; 2]], &str, &str); 6] = [
+        ("strings", &strings, "optional: ['reads'],", "3 of 3 handlers"),
         (
             "recovers",
             &recovers,

@@ -269,6 +269,14 @@ impl Script {
             review.slips.push(format!("{file}:{line}: `{name}` takes the nodes, but reads no field{}", advice(name)));
         }
 
+        for (text, line, other) in self.source.misspelt_strings() {
+            let what = format!("\"{text}\" is compared, but only \"{other}\" is a value");
+            review.slips.push(format!("{file}:{line}: {what}{}", advice(text)));
+        }
+        for (method, line) in self.source.mute_callbacks() {
+            review.slips.push(format!("{file}:{line}: the callback of `{method}` has braces, but no `return`"));
+        }
+
         for (field, (owner, meant)) in self.unread(usage, all) {
             let what =
                 format!("{file}:{}: `{owner}.{field}` is written, but never read", self.source.line_of(field, 1));

@@ -1,7 +1,8 @@
-//! The words of a script. They say where a name stands, and which key or function is written twice.
+//! The words of a script. They say where a name stands, and show the few slips that leave no trace in a run.
 
 use crate::mistake::Place;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::names::slip_of;
 use std::collections::BTreeMap;
 
 /// After these words, a slash begins a pattern.
@@ -9,6 +10,15 @@ const BEFORE_PATTERNS: [&str; 9] = ["return", "typeof", "case", "in", "of", "voi
 
 /// The interpreter can report a read so many lines too early.
 const LINES_AHEAD: usize = 3;
+
+/// The strings that a script gets from `typeof` and from requests.
+const GIVEN: [&str; 9] =
+    ["undefined", "object", "number", "string", "boolean", "function", "open", "replied", "refused"];
+/// Shorter strings are often alike on purpose.
+const MISSPELT_LENGTH_MIN: usize = 4;
+
+/// The methods of arrays that do nothing but ask their callback.
+const QUESTIONS: [&str; 7] = ["filter", "some", "every", "find", "findIndex", "findLast", "findLastIndex"];
 
 /// The index of a name that the script has somewhere.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -118,6 +128,64 @@ impl Source {
             }
         }
         found
+    }
+
+    /// Returns each string that is only compared, with its line and a string of the script that differs by one letter.
+    pub fn misspelt_strings(&self) -> Vec<(&str, usize, &str)> {
+        let is_word = |text: &str| text.len() >= MISSPELT_LENGTH_MIN && !text.contains(char::is_numeric);
+        let words = self.tokens.iter().enumerate().filter(|(_, token)| is_word(&token.text));
+        let (compared, others): (Vec<_>, Vec<_>) = words.partition(|(index, _)| self.is_compared_string(*index));
+        let strings = others.iter().filter(|(_, token)| token.class == Class::Text);
+        let made = Vec::from_iter(strings.map(|(_, token)| token.text.as_str()).chain(GIVEN));
+
+        // The name of a role or of a handler is a string too.
+        let exists = |text: &str| GIVEN.contains(&text) || others.iter().any(|(_, token)| token.text == text);
+        let unmade = compared.into_iter().filter(|(_, token)| !exists(&token.text));
+        unmade.filter_map(|(_, it)| Some((it.text.as_str(), it.place.line, slip_of(&it.text, &made)?))).collect()
+    }
+
+    fn is_compared_string(&self, index: usize) -> bool {
+        let is_equality =
+            |first: usize| matches!([self.sign(first), self.sign(first.wrapping_add(1))], ["=" | "!", "="]);
+        let follows_case = index.checked_sub(1).is_some_and(|before| self.tokens[before].text == "case");
+        self.tokens[index].class == Class::Text
+            && (follows_case || is_equality(index.wrapping_sub(2)) || is_equality(index + 1))
+    }
+
+    /// Returns each method like `filter` whose callback has a block without `return`, with its line.
+    pub fn mute_callbacks(&self) -> Vec<(&str, usize)> {
+        let is_call = |index: &usize| [self.sign(index.wrapping_sub(1)), self.sign(index + 1)] == [".", "("];
+        let is_mute = |index: &usize| {
+            let block = self.block_of_callback(index + 2);
+            block.is_some_and(|block| block.iter().all(|token| !["return", "throw"].contains(&token.text.as_str())))
+        };
+        let calls = QUESTIONS.iter().flat_map(|name| self.occurrences(name)).filter(is_call).filter(is_mute);
+        calls.map(|index| (self.tokens[index].text.as_str(), self.tokens[index].place.line)).collect()
+    }
+
+    /// Returns the block of the function that begins at a token, if it has one.
+    fn block_of_callback(&self, first: usize) -> Option<&[Token]> {
+        let is_arrow = self.tokens.get(first)?.text != "function";
+        let parameters = if is_arrow { first } else { (first..first + 3).find(|index| self.sign(*index) == "(")? };
+        let mut block = self.end_of_brackets(parameters)? + 1;
+        if is_arrow {
+            block = ([self.sign(block), self.sign(block + 1)] == ["=", ">"]).then_some(block + 2)?;
+        }
+        let end = self.end_of_brackets(block)?;
+        (self.sign(block) == "{").then(|| &self.tokens[block..end])
+    }
+
+    /// Returns the index of the bracket that closes this token. A token that is no bracket is its own end.
+    fn end_of_brackets(&self, first: usize) -> Option<usize> {
+        let mut depth = 0;
+        (first..self.tokens.len()).find(|index| {
+            match self.sign(*index) {
+                "{" | "(" | "[" => depth += 1,
+                "}" | ")" | "]" => depth -= 1,
+                _ => {}
+            }
+            depth <= 0
+        })
     }
 
     fn occurrences(&self, name: &str) -> impl Iterator<Item = usize> {

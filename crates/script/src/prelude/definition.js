@@ -199,7 +199,10 @@ class Definition {
     const handlers = roles.flatMap((role) => Object.keys({ ...role.messages, ...role.timers, ...role.requests }));
     const names = [...handlers, ...words, ...always.map((property) => property.name)];
     for (const name of optional) {
-      expect(names.includes(name), "optional", name, "a field or a handler of the script, or a property of `always`");
+      // One such string is the entry of this list.
+      const isString = source.split(new RegExp(`["'\`]${literally(String(name))}["'\`]`)).length > 2;
+      const wanted = "a field, a string or a handler of the script, or a property of `always`";
+      expect(names.includes(name) || isString, "optional", name, wanted);
     }
 
     const keys = plainData("scenario", scenario);

@@ -15,7 +15,7 @@ pub type Usage = BTreeSet<Use>;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Use {
-    /// The function with this index has run.
+    /// The function with this index has run. A property counts only if it has read a field, or needs none.
     Ran(usize),
     /// A read has found its field. Only the reads of a suspect field have a site.
     Found { owner: String, field: String, site: Option<Site> },
