@@ -57,6 +57,7 @@ mod paths;
 mod pin;
 mod places;
 mod program;
+mod refusals;
 mod report;
 mod scheduler;
 mod snapshot;

@@ -6,6 +6,7 @@ use crate::descriptor::Descriptor;
 use crate::guests::Guests;
 use crate::machine::{CLOCK_FILE, Input, Machine};
 use crate::output::Outbox;
+use crate::refusals::Refusals;
 use crate::scheduler::Scheduler;
 use crate::socket::SharedNetwork;
 use crate::sockets::Sockets;
@@ -35,6 +36,7 @@ pub struct Program {
     pub guests: Guests,
     /// Describes its first call that rules out a snapshot.
     pub unsaved_call: Option<String>,
+    pub refusals: Refusals,
 
     pub tasks: Tasks,
     pub scheduler: Scheduler,
@@ -68,6 +70,7 @@ impl Program {
             entropy: random.part(0),
             guests: Guests::default(),
             unsaved_call: None,
+            refusals: Refusals::default(),
             tasks: Tasks::default(),
             scheduler: Scheduler::start(first_process, random.part(1), machine.options.preempts, &clock, now),
             hints: Hints::default(),

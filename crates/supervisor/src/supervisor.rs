@@ -9,6 +9,7 @@ use crate::lifecycle::kill_process;
 use crate::machine::{Input, Machine, StartError};
 use crate::output::{Output, Status};
 use crate::program::Program;
+use crate::refusals::Refusals;
 use crate::socket::SharedNetwork;
 use crate::thread::Thread;
 use crate::tracer::Tracer;
@@ -134,6 +135,10 @@ impl Supervisor {
     /// Returns the last file that the program could not open for writing, because the host's files are read-only.
     pub fn read_only_path(&self) -> Option<&str> {
         self.program.files.read_only_path.as_deref()
+    }
+
+    pub fn refusals(&self) -> &Refusals {
+        &self.program.refusals
     }
 
     /// Lets the failpoints of a node strike this program.

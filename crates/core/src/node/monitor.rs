@@ -28,6 +28,8 @@ pub struct Monitor {
     pub cold_starts: RefCell<Vec<String>>,
     /// Whether a schedule needs the machines of cb24a9e2, on which the start of a driver and `gettimeofday` take turns.
     pub has_former_machines: bool,
+    /// Whether the scenario allows servers to exit. They are then restarted from their first start on.
+    pub allows_exits: bool,
     pub progress: Option<Progress>,
     /// The first obstacle. Later ones are mostly its consequences.
     pub obstacle: RefCell<Option<Obstacle>>,

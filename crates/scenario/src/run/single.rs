@@ -29,6 +29,9 @@ use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
 use splitbrain_engine::run::{setup::Delivery, setup::Setup, timed::run_any};
 use std::rc::Rc;
 
+/// The check that no server exits.
+pub(super) const KEEPS_RUNNING: &str = "keeps-running";
+
 /// The pause of clients whose links have no latency. They then work about as often as on the default network.
 const THINK_WITHOUT_LATENCY: Nanos = Nanos::from_millis(10);
 
@@ -57,6 +60,7 @@ impl Prepared {
     fn run_on_machines(&self, seed: u64, options: &mut RunOptions, has_former_machines: bool) -> AnyRun {
         let monitor = Rc::new(Monitor {
             has_former_machines,
+            allows_exits: self.except.iter().any(|check| check == KEEPS_RUNNING),
             logs_details: options.details,
             uses_snapshots: options.snapshots,
             progress: options.progress,

@@ -3,6 +3,7 @@
 use crate::file::scenario_file::{RunConfig, ScenarioFile};
 use crate::judge::observations::RunOptions;
 use crate::prepare::prepared::Prepared;
+use crate::run::single::KEEPS_RUNNING;
 use crate::text::problem::{Problem, ProblemKind, ScenarioError};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::monitor::{Obstacle, Progress};
@@ -15,7 +16,7 @@ impl Prepared {
         let WorkloadConfig { timeout, deadline, .. } = declared.workload;
         // Only an open load may have a deadline below its timeout.
         let deadline = deadline.max(timeout);
-        let file = ScenarioFile {
+        let mut file = ScenarioFile {
             network: NetworkConfig::default(),
             disk: Default::default(),
             faults: Vec::new(),
@@ -28,6 +29,7 @@ impl Prepared {
             expect: Default::default(),
             ..declared.clone()
         };
+        file.expect.except.extend(declared.expect.except.iter().find(|check| *check == KEEPS_RUNNING).cloned());
 
         let calm = Prepared::of(self.protocol(), self.declared.with_file(file)?)?;
         let run = calm.run_once(0, &mut RunOptions { progress, ..RunOptions::default() });

@@ -160,7 +160,8 @@ impl Node for Server {
         let service = self.service.as_ref()?;
         let state = match self.awaited().filter(|_| !service.is_ready) {
             Some(awaited) if service.is_first => {
-                return Some(no_start(&self.monitor, id, &format!(": it {awaited}{}", service.program.log.excerpt())));
+                let (refused, log) = (service.program.supervisor.refusals().clause(), service.program.log.excerpt());
+                return Some(no_start(&self.monitor, id, &format!(": it {awaited}{refused}{log}")));
             }
             Some(awaited) => format!("is not ready: it {awaited}"),
             None => format!("is ready{}", self.describe_drivers()),

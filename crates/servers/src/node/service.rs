@@ -309,22 +309,28 @@ impl Server {
         let log = format!("{}{log}", self.plan.hint(&log));
         let is_starting =
             is_first && !self.has_run_before && !has_been_asked && (!is_ready || self.now(cx) < started + START_UP);
-        let node = cx.id();
-        let told = |how: String| match is_starting {
-            true => no_start(&self.monitor, node, &format!(": it {how}{}", program.stack())),
-            false => how,
-        };
+        let refusals = program.supervisor.refusals();
+        let failed_start = |how: String| no_start(&self.monitor, cx.id(), &format!(": it {how}{}", program.stack()));
 
-        cx.fact(match (ending(status), program.supervisor.read_only_path()) {
-            (Err(why), _) => Fact::Undecided { why: format!("{why}{log}") },
-            // Many servers try such a file at their start, and do without it. Only then can it be the cause,
-            // unless a failed disk explains the exit.
-            (Ok(how), Some(path)) if is_starting && !is_allowed => {
+        let fact = match ending(status) {
+            Err(why) => Fact::Undecided { why: format!("{why}{log}") },
+            Ok(how) if !is_starting => Fact::Ended { how: format!("{how}{log}"), is_allowed },
+            // Its next start may succeed, or a failed disk explains the exit.
+            Ok(how) if is_allowed || self.monitor.allows_exits => {
+                Fact::Ended { how: failed_start(format!("{how}{}{log}", refusals.clause())), is_allowed }
+            }
+            // The program may be sound, and only need more than this machine has.
+            Ok(how) if refusals.is_recent() => {
+                Fact::Undecided { why: format!("does not start: it {how}{}{log}", refusals.clause()) }
+            }
+            // Many servers try such a file at their start, and do without it. Only then can it be the cause.
+            Ok(how) if let Some(path) = program.supervisor.read_only_path() => {
                 let cause =
                     format!("after it could not write to {path}, which is outside {WORKING_DIRECTORY} and /tmp");
-                Fact::Undecided { why: told(format!("{how} {cause}{log}")) }
+                Fact::Undecided { why: failed_start(format!("{how} {cause}{}{log}", refusals.clause())) }
             }
-            (Ok(how), _) => Fact::Ended { how: told(format!("{how}{log}")), is_allowed },
-        });
+            Ok(how) => Fact::Ended { how: failed_start(format!("{how}{}{log}", refusals.clause())), is_allowed },
+        };
+        cx.fact(fact);
     }
 }

@@ -10,6 +10,7 @@ use crate::failpoints::Exposure;
 use crate::memory::Memory;
 use crate::output::Output;
 use crate::program::Program;
+use crate::refusals::Refusals;
 use crate::table::{self, Treatment};
 use crate::thread::Pending;
 use nix::errno::Errno;
@@ -44,6 +45,7 @@ pub fn handle(program: &mut Program, exposure: &mut Exposure, index: usize, desc
     program.tasks.threads[index].call = Some(Pending { began: Some(call.began), woken_by: None, ..pending });
 
     note_inputs(program, index);
+    program.refusals.on_call(call.number);
     if call.number == libc::SYS_exit_group && program.inspected.is_some() {
         autopsy::before_exit(program, index, call.arguments[0] as i32);
     }
@@ -160,7 +162,7 @@ fn dispatch_io(program: &mut Program, call: &Call) -> Handled {
 
         _ if let Some(names) = call.changed_names() => names::change_unless_report(&program.machine, call, &names),
         _ if let Some(file) = call.changed_file() => Ok(Action::Run(file.map_or(After::Nothing, After::Attributes))),
-        number => by_table(number),
+        number => by_table(&mut program.refusals, number),
     }
 }
 
@@ -207,11 +209,14 @@ pub fn finish(program: &mut Program, index: usize, registers: &user_regs_struct,
 }
 
 /// Answers a call that has no handler.
-fn by_table(number: i64) -> Handled {
+fn by_table(refusals: &mut Refusals, number: i64) -> Handled {
     match table::find(number) {
         // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
         (_, Treatment::Simulated | Treatment::Passed | Treatment::Noted) => RUN,
-        (_, Treatment::Refused(error)) => Err(error),
+        (name, Treatment::Refused(error)) => {
+            refusals.on_refused(number, name);
+            Err(error)
+        }
         (name, Treatment::Unsupported) => unsupported(&format!("makes the system call `{name}`")),
     }
 }

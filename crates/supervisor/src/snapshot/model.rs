@@ -81,6 +81,8 @@ impl Model {
             first_process: _,
             entropy: _,
             scheduler: _,
+            // Only a failed start mentions them, and this program has started.
+            refusals: _,
             guests,
             unsaved_call,
             tasks,

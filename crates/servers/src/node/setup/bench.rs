@@ -40,6 +40,8 @@ pub struct Seat<S = Server> {
     /// Whether its server has been asked to end.
     pub may_end: bool,
     wakes: Option<Nanos>,
+    /// The time at which its server starts again, after an exit that the scenario allows.
+    restarts: Option<Nanos>,
 }
 
 #[derive(Clone)]
@@ -52,14 +54,14 @@ pub struct Sent {
 impl<S> Seat<S> {
     fn new(facts: Vec<Fact>) -> Self {
         let (disk, log, packets) = Default::default();
-        Seat { server: None, disk, log, facts, packets, may_end: false, wakes: None }
+        Seat { server: None, disk, log, facts, packets, may_end: false, wakes: None, restarts: None }
     }
 
     /// Returns a copy with another server.
     pub fn with<T>(&self, server: T) -> Seat<T> {
-        let Seat { server: _, disk, log, facts, packets, may_end, wakes } = self;
+        let Seat { server: _, disk, log, facts, packets, may_end, wakes, restarts } = self;
         let (disk, log, facts, packets) = (disk.clone(), log.clone(), facts.clone(), packets.clone());
-        Seat { server: Some(server), disk, log, facts, packets, may_end: *may_end, wakes: *wakes }
+        Seat { server: Some(server), disk, log, facts, packets, may_end: *may_end, wakes: *wakes, restarts: *restarts }
     }
 }
 
@@ -139,7 +141,11 @@ impl<'a> Bench<'a> {
                 }
                 Effect::SetTimer { timer: Timer::Wake, after } => seat.wakes = Some(self.now + after.min),
                 Effect::CancelTimer { timer: Timer::Wake } => seat.wakes = None,
+                Effect::SetTimer { timer: Timer::Start, after } if !seat.may_end => {
+                    seat.restarts = Some(self.now + after.min)
+                }
                 Effect::Fact(Fact::Ended { .. }) if seat.may_end => {}
+                Effect::Fact(fact @ Fact::Ended { .. }) if self.monitor.allows_exits => seat.facts.push(fact),
                 Effect::Fact(Fact::Ended { how, .. } | Fact::Undecided { why: how }) => {
                     return Err(format!("{node} {how}"));
                 }
@@ -156,14 +162,17 @@ impl<'a> Bench<'a> {
     pub fn run_until(&mut self, limit: Nanos, holds: impl Fn(&Self) -> bool) -> Result<bool, String> {
         let (end, nodes) = (self.now + limit, self.nodes());
         while !holds(self) {
-            let next_of =
-                |seat: &Seat| seat.packets.front().map(|sent| sent.arrives).into_iter().chain(seat.wakes).min();
+            let next_of = |seat: &Seat| {
+                [seat.packets.front().map(|sent| sent.arrives), seat.wakes, seat.restarts].into_iter().flatten().min()
+            };
             let next = nodes.iter().filter_map(|node| Some((next_of(&self.seats[node.index()])?, *node))).min();
             let Some((time, node)) = next.filter(|(time, _)| *time <= end) else { return Ok(false) };
 
             self.now = time;
-            match self.seats[node.index()].packets.pop_front_if(|sent| sent.arrives == time) {
+            let seat = &mut self.seats[node.index()];
+            match seat.packets.pop_front_if(|sent| sent.arrives == time) {
                 Some(Sent { to, packet, .. }) => self.step(to, |server, cx| server.on_message(node, packet, cx))?,
+                None if seat.restarts.take_if(|at| *at == time).is_some() => self.step(node, Server::launch)?,
                 None => self.step(node, |_, _| {})?,
             }
         }
@@ -198,7 +207,12 @@ impl<'a> Bench<'a> {
         self.run_until(self.configs[0].recovery, |bench| late(bench).is_none())?;
 
         let Some(node) = late(self) else { return Ok(()) };
-        let why = self.server(node).waits_for(node, self.seats.len() as u32, &self.seats[node.index()].disk);
+        let Seat { disk, facts, .. } = &self.seats[node.index()];
+        let last_exit = facts.iter().rev().find_map(|fact| match fact {
+            Fact::Ended { how, .. } => Some(how.clone()),
+            _ => None,
+        });
+        let why = last_exit.or_else(|| self.server(node).waits_for(node, self.seats.len() as u32, disk));
         Err(format!("{node} {}", why.unwrap_or_default()))
     }
 
