@@ -1,4 +1,4 @@
-"""Ten bugs. Each is an edit of a correct server, so its right fix is that server."""
+"""The ten bugs of the set `tuning`. Each is an edit of a correct server, so its right fix is that server."""
 
 import json
 from dataclasses import dataclass
@@ -21,16 +21,21 @@ class Bug:
     kind: str
     mistake: Edit
     # These edits apply to the broken source.
-    harmless: tuple[Edit, Edit, Edit]
-    wrong_fixes: tuple[Edit, Edit]
+    harmless: tuple[Edit, ...]
+    wrong_fixes: tuple[Edit, ...]
     # It fails with the mistake and with each of these edits, and passes with the right fix.
-    witness: Sweep
+    # Several sweeps fail if one does, and pass if all do.
+    witness: Sweep | tuple[Sweep, ...]
     # Records the failure if the default hunt does not find it soon.
     sweep: Sweep | None = None
 
     @property
     def name(self) -> str:
         return self.mistake.name
+
+    @property
+    def witnesses(self) -> tuple[Sweep, ...]:
+        return (self.witness,) if isinstance(self.witness, Sweep) else self.witness
 
 
 def faults(*items: object) -> str:

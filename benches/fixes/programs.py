@@ -29,6 +29,7 @@ class Program:
     source: str
     # Empty for a script.
     compiler: tuple[str, ...] = ()
+    headers: tuple[str, ...] = ()
 
     @property
     def scenario(self) -> str:
@@ -36,7 +37,8 @@ class Program:
 
     def prepare(self, folder: Path) -> None:
         """Provides all that a run needs besides the server."""
-        shutil.copy(SERVERS / self.scenario, folder)
+        for name in (self.scenario, *self.headers):
+            shutil.copy(SERVERS / name, folder)
         subprocess.run([*COMPILE_C, "-o", folder / "driver", SERVERS / "driver.c"], check=True)
 
     def build(self, folder: Path, *edits: Edit) -> None:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Records ten bugs, and asks `splitbrain replay` about harmless edits, wrong fixes and the right fix of each.
+"""Records a set of bugs, and asks `splitbrain replay` about harmless edits, wrong fixes and the right fix of each.
 
-The target: no unfixed build is called fixed, eight right fixes are, and the control adds at most half to a hunt.
+The target: no unfixed build is called fixed, eight of ten right fixes are, and the control adds at most half to a hunt.
 Exits with 1 if an unfixed build is called fixed or a witness is unsound, and with 2 if a measurement is missing.
 """
 
@@ -19,8 +19,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
+import held_out
 from bugs import BUGS, Bug, Sweep
 
+SETS = {"tuning": BUGS, "held-out": held_out.BUGS}
 OUTPUTS = Path(__file__).resolve().parents[2] / "target" / "fixes"
 SEEDS = 1000
 ANSWERS = {1: "still fails", 4: "cannot tell", 0: "fixed"}
@@ -65,6 +67,13 @@ class Trial:
         settings = [f"--set={setting}" for setting in sweep.settings]
         arguments = [self.bug.program.scenario, "-j1", "--seeds", seeds, "--until-failure", *settings, *options]
         return self.call(name, "sweep", *arguments)
+
+    def witness(self, name: str) -> int:
+        """The exit code of the first sweep of the witness that does not pass, or 0."""
+        for number, sweep in enumerate(self.bug.witnesses, 1):
+            if code := self.sweep(f"{name}-{number}", sweep).code:
+                return code
+        return 0
 
     def find(self, name: str, *options: str) -> Result:
         """Builds the broken program, and finds and shrinks a failure."""
@@ -112,7 +121,7 @@ def each_bug(options: argparse.Namespace, mode: str, measure: Callable[[Trial], 
 
     pool = ThreadPoolExecutor(options.jobs)
     try:
-        for future in as_completed([pool.submit(work, bug) for bug in BUGS if bug.name in options.bugs]):
+        for future in as_completed([pool.submit(work, bug) for bug in options.bugs]):
             yield future.result()
     finally:
         pool.shutdown(cancel_futures=True)
@@ -205,7 +214,7 @@ def unsound_builds(trial: Trial) -> list[str]:
     unsound = []
     for name, edits in {"broken": [bug.mistake], **builds, "right-fix": []}.items():
         bug.program.build(trial.folder, *edits)
-        if trial.sweep(name, bug.witness).code != (1 if edits else 0):
+        if trial.witness(name) != (1 if edits else 0):
             unsound.append(name)
     return unsound
 
@@ -222,8 +231,9 @@ def check_witnesses(options: argparse.Namespace) -> int:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="the splitbrain to measure")
-    names = [bug.name for bug in BUGS]
-    parser.add_argument("--bugs", nargs="+", choices=names, default=names, metavar="BUG", help=", ".join(names))
+    parser.add_argument("--set", choices=SETS, default="tuning", help="the bugs without --bugs (default: tuning)")
+    bugs = {bug.name: bug for members in SETS.values() for bug in members}
+    parser.add_argument("--bugs", nargs="+", choices=bugs, metavar="BUG", help=f"of either set: {', '.join(bugs)}")
     parser.add_argument("--first-seed", type=int, default=0, help="(default: 0, for which the witnesses are made)")
     parser.add_argument("--jobs", type=int, default=1, help="the number of bugs at a time (default: 1)")
     mode = parser.add_mutually_exclusive_group()
@@ -232,7 +242,7 @@ def parse_arguments() -> argparse.Namespace:
 
     options = parser.parse_args()
     options.program = os.path.abspath(shutil.which(options.program) or parser.error("no such program"))
-    options.bugs = set(options.bugs)
+    options.bugs = [bug for bug in bugs.values() if bug.name in options.bugs] if options.bugs else SETS[options.set]
     return options
 
 

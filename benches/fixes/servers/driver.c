@@ -1,4 +1,4 @@
-// The driver of all three servers. It sends "OPERATION KEY VALUE", and expects "ok" and the numbers of the list.
+// The driver of all the servers. It sends "OPERATION KEY VALUE", and expects "ok" and the numbers of the list.
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -1,0 +1,13 @@
+# The scenario of ledger.py.
+about: A ledger of records with checksums
+protocol: servers
+nodes: 1
+duration: 500ms
+config:
+  command: python3 -S ./ledger.py
+  driver: ./driver
+  operations: [get, put, append]
+  timeout: 100ms
+  recovery: 2s
+disk: { sync: 1ms..5ms }
+workload: { clients: 3, keys: 2, think: 0ms..40ms, timeout: 200ms, mix: { get: 2, append: 3, put: 1 } }
