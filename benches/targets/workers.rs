@@ -77,7 +77,7 @@ impl Costs {
             false
         };
         let stop = Stop { at_first_failure: false, known: &[], is_late, interrupted: &AtomicBool::new(false) };
-        let search = Search { candidates: &candidates, servers: None, earlier: None, stop };
+        let search = Search { candidates: &candidates, servers: None, earlier: None, aim: None, stop };
         let seeds = format!("0..{SEEDS}").parse().expect("it is a range");
         let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().expect("a thread starts");
         pool.install(|| search.run(seeds, &mut Journal::none(), &mut |_| {}));

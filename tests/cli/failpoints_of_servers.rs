@@ -152,7 +152,8 @@ fn callers_tell_places_apart_and_arming_changes_nothing() {
 
     let idle = project.expect(&with("run", named("chekpoint")), 5, "had no effect");
     assert!(idle.contains(plain.lines().find(|line| line.starts_with("digest")).unwrap()), "{idle}");
-    project.expect(&with("hunt --seeds 0..2", named("chekpoint")), 5, "a call reaches the failpoint");
+    let sound = register("misspelt", "", json!({}));
+    sound.expect(&with("hunt --seeds 0..2", named("chekpoint")), 5, "a call reaches the failpoint");
 }
 
 #[test]
@@ -160,7 +161,7 @@ fn callers_tell_places_apart_and_arming_changes_nothing() {
 fn the_hunt_strikes_again_during_a_recovery() {
     let project = register("twice", "repair", json!({ "config": { "durable": false } }));
     let report = project.expect("hunt s.json --out small.json --failures found", 1, "1 node, 2 faults");
-    assert!(report.contains("in save < repair < main") && report.contains("hit by a failpoint"), "{report}");
+    assert!(report.contains("in save < repair < main") && report.contains(" hit by "), "{report}");
 
     project.expect("run small.json --twice", 0, "as expected");
     project.expect("replay found", 1, "the run is the same");
@@ -194,8 +195,8 @@ fn a_correct_server_passes_alike_with_any_threads_and_from_stored_results() {
     }
     project.expect("hunt s.json --time 1ms", 0, "then the time was over");
 
-    project.expect("hunt s.json --seeds 0..1", 0, "10 kinds of faults got no short run");
-    assert!(!report.contains("no short run"), "{report}");
+    project.expect("hunt s.json --seeds 0..1", 0, "10 kinds of faults got no turn");
+    assert!(!report.contains("no turn"), "{report}");
 }
 
 #[test]
@@ -216,7 +217,7 @@ fn shards_without_given_seeds_can_be_merged() {
     for shard in ["1/2", "2/2"] {
         project.expect(&format!("hunt s.json --no-shrink --results stored --shard {shard}"), 1, "keeps-running");
     }
-    project.expect("merge stored", 1, "--seeds 0..300");
+    project.expect("merge stored", 1, "--seeds 0..100");
 }
 
 #[test]

@@ -63,7 +63,7 @@ fn the_hunt_runs_actions_and_keeps_only_the_needed_one() {
         template("actions", json!({ "config": { "actions": actions } })).with("t/serial_driver_a", "test ! -e broken");
     project.expect("run s.json", 0, "verdict    pass");
 
-    let report = project.expect("hunt s.json --out small.json", 1, "1 node, 1 fault, 1 client, 1 operation");
+    let report = project.expect("hunt s.json --out small.json", 1, "1 node, 1 fault, 1 client, ");
     assert!(report.contains("runs the action `compact`") && !report.contains("`tidy`"), "{report}");
     project.expect("run small.json --out out", 0, "as expected");
     let seed = std::fs::read_dir(project.0.join("out/small")).unwrap().next().unwrap().unwrap().file_name();

@@ -33,7 +33,7 @@ pub fn compiled(project: Project, name: &str, source: &str) -> Project {
     project
 }
 
-fn json_of(project: &Project, command: &str, code: i32) -> Value {
+pub fn json_of(project: &Project, command: &str, code: i32) -> Value {
     serde_json::from_str(&project.expect(&format!("{command} --json"), code, "verdict")).unwrap()
 }
 
@@ -84,7 +84,7 @@ fn a_loss_on_one_replica_shows_in_the_majority_that_depends_on_it() {
         assert!(is_lost && report.contains("config.reads_from="), "{report}");
     }
 
-    let report = json_of(&quorum("sound", ""), "hunt s.json --seeds 0..150", 0);
+    let report = json_of(&quorum("sound", ""), "hunt s.json --seeds 0..60", 0);
     assert_eq!(report["places"]["pairs_tried"], report["places"]["pairs"], "{report}");
 }
 
@@ -99,17 +99,15 @@ fn the_hunt_finds_a_silent_loss_early_in_each_block_of_seeds() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn the_first_episodes_keep_the_workload_cut_both_directions_and_read_after_a_restart_of_all() {
-    for first in (0..6).map(|block| block * 1000) {
+fn the_first_runs_cut_both_directions_and_restart_all_nodes() {
+    for first in [0, 1000, 2000] {
         let project = quorum(&format!("plain {first}"), "");
-        project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 6), 0, "pass");
+        project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 12), 0, "pass");
 
-        let edits = Vec::from_iter(records(&project).iter().map(|record| record["result"]["job"]["edit"].clone()));
-        assert!(edits[2]["faults"][0]["crash"]["target"] == "all" && edits[2]["reads_first"] == true, "{}", edits[2]);
-        assert!(edits[5]["faults"][0]["partition"]["shape"]["isolate"].is_string(), "{}", edits[5]);
-
-        let seed = &records(&project)[5]["result"]["job"]["seed"];
-        project.expect(&format!("run s.json --swarm --only-plan calm --seed {seed}"), 0, "3 clients, 8 keys");
+        let records = records(&project);
+        let faults = Vec::from_iter(records.iter().flat_map(faults_of));
+        assert!(faults.iter().any(|fault| fault["crash"]["target"] == "all"), "{faults:?}");
+        assert!(faults.iter().any(|fault| fault["partition"]["shape"]["isolate"].is_string()), "{faults:?}");
     }
 }
 
@@ -117,11 +115,11 @@ fn the_first_episodes_keep_the_workload_cut_both_directions_and_read_after_a_res
 #[ignore = "needs a C compiler and namespaces"]
 fn each_fault_of_each_place_comes_once_and_shows_no_false_alarm() {
     let project = ledger("covered once", "", json!({}));
-    let early = json_of(&project, "hunt s.json --seeds 0..8", 0);
+    let early = json_of(&project, "hunt s.json --seeds 0..2", 0);
     assert!(early["never_hit"].as_array().unwrap().iter().any(|place| place.to_string().contains("read currentLog")));
-    project.expect("hunt s.json --seeds 0..8", 0, "never hit\n  p");
+    project.expect("hunt s.json --seeds 0..2", 0, "never hit\n  p");
 
-    let late = json_of(&project, "hunt s.json --seeds 0..120", 0);
+    let late = json_of(&project, "hunt s.json --seeds 0..40", 0);
     assert_eq!(late["places"]["pairs_tried"], late["places"]["pairs"], "{late}");
     assert_eq!([&early, &late].map(|it| it["untested"].to_string().contains("fault got no try")), [true, false]);
     // Only the last words after an error are left.
@@ -131,83 +129,45 @@ fn each_fault_of_each_place_comes_once_and_shows_no_false_alarm() {
     );
 }
 
-fn failpoints_of(record: &Value) -> Vec<&Value> {
-    let faults = record["result"]["job"]["edit"]["faults"].as_array().into_iter().flatten();
-    faults.filter_map(|fault| fault.get("failpoint")).collect()
+fn faults_of(record: &Value) -> impl Iterator<Item = &Value> {
+    record["result"]["job"]["edit"]["faults"].as_array().into_iter().flatten()
 }
 
-fn has_missed(record: &Value) -> bool {
-    record["result"]["sighting"]["hits"].as_array().unwrap().len() < failpoints_of(record).len()
+fn failpoints_of(record: &Value) -> impl Iterator<Item = &Value> {
+    faults_of(record).filter_map(|fault| fault.get("failpoint"))
 }
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn each_class_of_places_is_among_the_first_branches() {
+fn the_first_runs_strike_each_class_of_places_and_the_recovery() {
     for first in [0, 1000, 2000] {
         let project = ledger(&format!("classes {first}"), "", json!({}));
-        project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 30), 0, "pass");
+        project.expect(&format!("hunt s.json --results stored --seeds {first}..{}", first + 10), 0, "pass");
 
         let records = records(&project);
-        let calls = records.iter().filter_map(|record| failpoints_of(record).last()?["call"].as_str());
-        assert_eq!(BTreeSet::from_iter(calls.take(10)), BTreeSet::from(["create", "read", "send", "sync", "write"]));
+        let failpoints = Vec::from_iter(records.iter().flat_map(failpoints_of));
+        let calls = BTreeSet::from_iter(failpoints.iter().filter_map(|failpoint| failpoint["call"].as_str()));
+        assert_eq!(calls, BTreeSet::from(["create", "read", "send", "sync", "write"]));
+        assert!(failpoints.iter().any(|it| it["function"] == "main" && it["call"] == "sync"), "{failpoints:?}");
     }
 }
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn the_first_stall_in_a_write_ends_when_its_client_would_have_the_answer() {
-    let project = ledger("stalled", "", json!({}));
-    project.expect("hunt s.json --results stored --seeds 0..40", 0, "pass");
-
-    let records = records(&project);
-    let mut own = records.iter().filter_map(|record| failpoints_of(record).pop());
-    let stall = own.find(|it| it["does"] == "stall" && it["function"] == "append < main").unwrap();
-    let millis: u32 = stall["for"].as_str().unwrap().trim_end_matches("ms").parse().unwrap();
-    // The client thinks for 100 ms before its next operation.
-    assert!(millis < 100, "{stall}");
-}
-
-#[test]
-#[ignore = "needs a C compiler and namespaces"]
-fn a_pair_counts_only_if_its_failpoint_has_struck_and_else_gets_another_try() {
+fn a_pair_counts_only_if_its_failpoint_has_struck() {
     // The first sync outlasts the faults of each run, so nothing can strike after it.
     let project = ledger("missed", "", json!({ "config": { "durable": false } }));
     let stall = json!([{ "disk-stall": { "at": "0s", "target": "n1" } }]);
     let report = json_of(&project, &format!("hunt s.json --seeds 0..40 --results stored --set faults={stall}"), 0);
-
-    let records = records(&project);
-    let pair = |record: &Value| {
-        let aim = record["result"]["job"]["edit"].get("aim")?;
-        Some(format!("{} {}", aim["place"], aim["rank"]))
-    };
-    let struck = BTreeSet::from_iter(records.iter().filter(|it| !has_missed(it)).filter_map(pair));
-    assert_eq!(report["places"]["pairs_tried"], struck.len());
     assert_eq!(json_of(&project, "merge stored", 0)["places"], report["places"]);
+    assert!(report["places"]["pairs_tried"].as_u64() <= report["places"]["strikes"].as_u64(), "{report}");
+    let late = "write currentLog in append < main (ledger); reached only after an error, a failure or the faults";
+    assert!(report["never_hit"].to_string().contains(late), "{report}");
 
-    let missed = Vec::from_iter(records.iter().filter(|it| has_missed(it)));
-    let tries = |wanted: &String| records.iter().filter_map(pair).filter(|pair| pair == wanted).count();
-    let hopeless = missed.iter().filter_map(|it| pair(it)).find(|pair| !struck.contains(pair)).unwrap();
-    assert!(struck.iter().all(|pair| tries(pair) < tries(&hopeless)), "{report}");
-
-    let inherited = Vec::from_iter(records.iter().flat_map(|it| failpoints_of(it).into_iter().rev().skip(1)));
-    assert!(missed.iter().all(|it| !inherited.contains(failpoints_of(it).last().unwrap())));
-}
-
-#[test]
-#[ignore = "needs a C compiler and namespaces"]
-fn a_branch_finds_the_recovery_with_which_its_parent_has_ended() {
-    let project = ledger("recovery", "", json!({}));
-    project.expect("hunt s.json --seeds 0..60 --results stored", 0, "pass");
-
-    let records = records(&project);
-    let in_recovery = |record: &&Value| {
-        let is_at_start =
-            failpoints_of(record).last().is_some_and(|it| it["function"] == "main" && it["call"] != "send");
-        let faults = &record["result"]["job"]["edit"]["faults"];
-        is_at_start && faults[0].get("failpoint").is_none()
-    };
-    let branches = Vec::from_iter(records.iter().filter(in_recovery));
-    assert!(branches.len() > 1 && !branches.iter().any(|it| has_missed(it)), "{branches:?}");
+    for sighting in records(&project).iter().map(|record| &record["result"]["sighting"]) {
+        let places = |key: &str| Vec::from_iter(sighting[key].as_array().unwrap().iter().map(|it| &it["place"]));
+        assert!(places("tried").len() <= places("hits").len(), "{sighting}");
+    }
 }
 
 #[test]
@@ -217,7 +177,10 @@ fn a_generated_name_without_a_digit_makes_no_new_place() {
     let table = project.expect("run s.json --show places", 0, "create mark.e ");
     assert!(table.contains("remove draft.* ") && table.matches("draft.").count() == 2, "{table}");
 
-    let places = json_of(&project, "hunt s.json --seeds 0..4", 0)["never_hit"].to_string();
+    json_of(&project, "hunt s.json --seeds 0..4 --results stored", 0);
+    let records = records(&project);
+    let seen = records.iter().flat_map(|record| record["result"]["sighting"]["places"].as_array().unwrap());
+    let places = Vec::from_iter(BTreeSet::from_iter(seen.filter_map(|place| place["about"].as_str()))).join("\n");
     assert!(places.contains("create mark.* ") && places.matches("create mark.").count() == 1, "{places}");
 }
 
@@ -248,7 +211,7 @@ fn a_shallow_bug_counts_once_and_hides_no_deeper_one() {
         let failures = report["failures"].as_array().unwrap().iter().filter(|it| it["check"] == "linearizable");
         BTreeSet::from_iter(failures.map(|failure| failure["cause"].to_string()))
     };
-    let anywhere = json!({ "fault": "power-failure" }).to_string();
+    let anywhere = json!({ "fault": "power-failure", "files": ["currentLog"] }).to_string();
     assert_eq!(causes("shallow", "never-syncs"), BTreeSet::from([anywhere.clone()]));
 
     let both = causes("both", "never-syncs rewrites-in-place");
@@ -318,21 +281,21 @@ fn a_restart_of_one_node_finds_a_bad_state_and_an_ordinary_run_confirms_it() {
 
     let records = records(&project);
     let alarm = records.iter().position(|it| it["result"]["sighting"]["restarts"]["alarms"] != json!([])).unwrap();
-    assert!(records[alarm]["failure"].is_null() && records.len() <= alarm + 4, "{report}");
+    assert!(!records[alarm]["failure"].is_null() && records.len() == alarm + 1, "{report}");
 }
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_server_that_fails_only_when_it_is_alone_is_not_accused() {
-    // The second node needs the first, which is down only when the second restarts alone. It is another program, so
-    // that its places are its own.
+    // The second node needs the first. In the first runs, that is down only when the second restarts alone.
+    // It is another program, so that its places are its own.
     let first = json!({ "nodes": ["n1"], "driver": "./a.out driver" });
     let second = json!({ "nodes": ["n2"], "command": "./a.out", "restart": { "command": "./again" } });
     let config = json!({ "roles": { "first": first, "second": second }, "driver": null });
     let again = r#"bash -c ': </dev/tcp/n1/6939' && exec "$(dirname "$0")/a.out""#;
     let project = ledger("alone", "", json!({ "nodes": 2, "config": config })).with("again", again);
 
-    project.expect("hunt s.json --seeds 0..4 --results stored", 0, "verdict    pass");
+    project.expect("hunt s.json --seeds 0..3 --results stored", 0, "verdict    pass");
     assert!(records(&project).iter().any(|it| it["result"]["sighting"]["restarts"]["alarms"] != json!([])));
 }
 

@@ -102,6 +102,7 @@ mod typed;
 mod untested;
 mod usual_charts;
 mod verdicts;
+mod verdicts_of_servers;
 mod viewing;
 mod walks;
 mod workloads_of_servers;

@@ -64,7 +64,17 @@ fn a_file_without_a_control_needs_a_larger_search_or_gets_one_while_it_fails() {
         file.as_object_mut().unwrap().remove("control");
         file["scenario"]["config"]["bugs"] = json!([]);
     });
-    expect_in(&here, "replay known --search 20", 4, "no control; a bug that shows in 1 of 200 seeds would pass");
+    expect_in(&here, "replay known --search 20", 4, "the file has no control; `--search 919` would decide");
+}
+
+#[test]
+fn a_failure_of_every_seed_is_not_fixed_by_a_few_seeds() {
+    let (here, file) = first_night("always");
+    edit(&file, |file| {
+        file["control"]["rate"] = json!({ "failed": 16, "seeds": 16 });
+        file["scenario"]["config"]["bugs"] = json!([]);
+    });
+    expect_in(&here, "replay known --search 8", 4, "`--search 200` would decide");
 }
 
 #[test]

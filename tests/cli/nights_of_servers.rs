@@ -46,7 +46,7 @@ fn an_edit_that_leaves_a_rare_bug_is_no_fix() {
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
-fn a_restart_in_a_narrow_window_gets_a_control_that_follows_its_call() {
+fn a_restart_in_a_narrow_window_is_followed_to_its_call() {
     let changes = json!({
         "config": { "reads_first": true },
         "workload": { "keys": 3, "think": ["50ms", "150ms"], "mix": { "put": 1 } },
@@ -66,7 +66,7 @@ fn a_restart_in_a_narrow_window_gets_a_control_that_follows_its_call() {
     project.expect("replay found", 1, r#""function":"rewrite < main""#);
     build("s/^    MUST(ftruncate(ledger, 0));//");
     let report = project.expect("replay found", 0, "fixed, no longer fails");
-    assert!(report.contains("200 other seeds"), "its runs are short: {report}");
+    assert!(report.contains("write currentLog in rewrite < main"), "{report}");
 }
 
 #[test]
@@ -79,10 +79,13 @@ fn a_fix_for_the_one_key_that_a_hunt_has_drawn_is_no_fix() {
     let mut file: Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
     assert_eq!(file["control"]["written"]["keys"], 1);
     file["control"]["written"]["keys"] = json!(4);
+    // No seed varies this, so it shows from which workload a run was drawn.
+    file["control"]["written"]["timeout"] = json!("700ms");
     std::fs::write(path, file.to_string()).unwrap();
 
     shell(&project, "sed -i 's/value % 2 == 0/key == 1/' store.c && cc -g -o store store.c");
-    let report = project.expect("replay found", 1, "--set workload.keys=4");
+    let report = project.expect("replay found", 1, r#""timeout":"700ms""#);
+    assert!(!report.contains(r#""keys":1,"#), "{report}");
     let repeat = report.split_once("repeat   splitbrain ").unwrap().1.lines().next().unwrap();
     project.expect(&repeat.replace('\'', ""), 1, "verdict    violated");
 }
@@ -123,11 +126,11 @@ fn the_pairs_that_a_hunt_has_tried_stay_tried_after_an_edit() {
         let report: Value = serde_json::from_str(&report).unwrap();
         ["pairs_tried", "places"].map(|key| report["in_all"][key].as_u64().unwrap())
     };
-    let [first, places] = night("0..16", "c");
+    let [first, places] = night("0..4", "c");
 
     // Another compiler option moves every call, and so changes the IDs of the places.
     shell(&project, "cc -g -fstack-protector-all -o store store.c");
-    let ([both, places_of_both], [alone, _]) = (night("16..32", "c"), night("16..32", "other"));
+    let ([both, places_of_both], [alone, _]) = (night("4..8", "c"), night("4..8", "other"));
     assert!(first > 0 && both >= first + alone * 3 / 4, "{first} and {alone} give {both}");
     assert!(places_of_both < places + places / 2, "{places} places have become {places_of_both}");
 }

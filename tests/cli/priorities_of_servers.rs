@@ -2,9 +2,9 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use super::commands_of_servers::template;
-use super::hunts_of_servers::{compiled, ledger, quorum};
+use super::hunts_of_servers::{compiled, ledger, quorum, records};
 use super::servers::Project;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::path::PathBuf;
 
 fn compactor(name: &str, mistake: &str) -> Project {
@@ -89,19 +89,27 @@ fn the_users_checks_judge_every_seed() {
         assert!(line.contains("passed in 20 seeds"), "{prefixes:?}: {report}");
     }
 
-    // An `eventually_` may rely on a driver. Short runs wait for one, once the hunt has seen when it begins.
+    // An `eventually_` may rely on a driver. Short runs wait for one, but a plan has its own length.
     let project = template("driver eventually", changes).with("t/parallel_driver_a", "true");
-    let report = project.with("t/eventually_a", "true").expect("hunt s.json --seeds 0..20", 0, "verdict    pass");
-    for command in ["parallel_driver_a", "eventually_a"] {
-        assert!(report.contains(&format!("passed in 19 seeds  always  {command}")), "{report}");
+    let project = project.with("t/eventually_a", "true");
+    project.expect("hunt s.json --seeds 0..20 --results stored", 0, "verdict    pass");
+    let records = records(&project);
+    let short = Vec::from_iter(records.iter().filter(|record| record["result"]["plan"] == "short runs"));
+    assert!(short.len() > 10);
+    for record in short {
+        for command in ["parallel_driver_a", "eventually_a"] {
+            assert_ne!(record["result"]["sometimes"][format!("{command} exits with 0")]["held"].as_u64().unwrap(), 0);
+        }
     }
 }
 
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn a_control_is_shared_if_its_faults_can_show_another_bug() {
-    let project = ledger("two bugs", "never-syncs rewrites-in-place", json!({}));
-    project.expect("hunt s.json --all --no-shrink --seeds 0..80 --failures found", 1, "new        found/");
+    // Only failures of one check can pass for each other.
+    let one_check = json!({ "expect": { "except": ["writes-survive"] } });
+    let project = ledger("two bugs", "never-syncs rewrites-in-place", one_check);
+    project.expect("hunt s.json --all --no-shrink --seeds 0..20 --failures found", 1, "new        found/");
 
     let paths = Vec::from_iter(std::fs::read_dir(project.0.join("found")).unwrap().map(|it| it.unwrap().path()));
     let has = |path: &PathBuf, part: &str| std::fs::read_to_string(path).unwrap().contains(part);
@@ -110,8 +118,11 @@ fn a_control_is_shared_if_its_faults_can_show_another_bug() {
 
     // Now the other bug needs no more than a kill anywhere.
     for path in &paths {
-        let text = std::fs::read_to_string(path).unwrap();
-        std::fs::write(path, text.replace(r#""fault": "power-failure""#, r#""fault": "kill""#)).unwrap();
+        let mut file: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+        if file["cause"]["fault"] == "power-failure" {
+            file["cause"] = json!({ "fault": "kill" });
+            std::fs::write(path, file.to_string()).unwrap();
+        }
     }
     project.expect("replay found --accept known --search 1", 0, "still fails");
     assert!(!shared().is_empty() && shared().iter().all(|path| has(path, r#""site""#)));

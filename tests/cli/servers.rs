@@ -66,6 +66,7 @@ fn mistakes_in_a_scenario_are_named_without_starting_anything() {
         (json!({ "command": "gone", "roles": { "a": { "nodes": ["n1"] } } }), "`config.command`: `gone`"),
         (json!({ "command": 5 }), "expected a command"),
         (json!({ "command": "sh ${nmae}" }), "did you mean `name`"),
+        (json!({ "safe_files": ["/etc/*"] }), "`config.safe_files"),
         (json!({ "files": { "../out": "" } }), "within the data folder"),
         (json!({ "files": { "a": "", "a/b": "" } }), "both a file and a folder"),
         (json!({ "files": { "a": { "from": "missing" } } }), "does not exist"),

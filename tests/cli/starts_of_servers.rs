@@ -15,7 +15,9 @@ fn repeat_cold(project: &Project, records: &[Value]) {
         let (seed, edit) = (&job["seed"], &job["edit"]);
         let mut sets = vec![format!("run.for={}", edit["length"].as_str().unwrap())];
         sets.extend(["run.after_faults=0s", "run.survivors=all"].map(str::to_owned));
-        sets.extend(edit["faults"].as_array().unwrap().iter().map(|fault| format!("faults+={fault}")));
+        // A space would end the argument.
+        let faults = edit["faults"].as_array().unwrap().iter();
+        sets.extend(faults.map(|fault| format!("faults+={fault}").replace(' ', "\\u0020")));
         sets.extend(edit["reads_first"].as_bool().map(|value| format!("config.reads_first={value}")));
         sets.extend(edit["reads_from"].as_str().map(|value| format!("config.reads_from={value}")));
         sets.extend(job["boot_seed"].as_u64().map(|value| format!("config.boot_seed={value}")));
@@ -92,7 +94,8 @@ fn a_hunt_has_the_same_digests_with_a_saved_cluster_and_with_one_that_cannot_be_
 
         let records = records(&project);
         assert!(records[1..].iter().all(|record| record["result"]["job"]["boot_seed"] == 0));
-        repeat_cold(&project, &records[3..]);
+        // The sixth run has a plan.
+        repeat_cold(&project, &records[2..5]);
     }
 }
 

@@ -7,6 +7,7 @@ use crate::observe::story::Story;
 use crate::observe::summary::Summary;
 use crate::observe::trace::{LineSink, Recording};
 pub use crate::run::Mark;
+use crate::run::nemesis::SharedNemesis;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
@@ -57,6 +58,8 @@ pub struct Blueprint {
     pub line_sink: Option<LineSink>,
     /// What all machines share with each other and with the caller.
     pub surroundings: Surroundings,
+    /// It adds faults to a timed run whose places are observed.
+    pub nemesis: Option<SharedNemesis>,
 }
 
 /// The members of a cluster at the start.
@@ -156,6 +159,7 @@ impl Blueprint {
             tells_story: false,
             line_sink: None,
             surroundings: Surroundings::default(),
+            nemesis: None,
         }
     }
 }

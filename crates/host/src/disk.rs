@@ -6,10 +6,14 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::external::{FileChange, FileEffect, LogKind, LogLine};
-use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, Stable, Stream};
+use splitbrain_core::node::places::matches_pattern;
+use splitbrain_core::node::{
+    Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, SortedSet, Stable, Stream,
+};
 use splitbrain_kernel::files::{
     Change, Extent, Fate, Files, Inode, JournalKind, Loss, ROOT, Remains, Request, Synced, Tree, losses,
 };
+use std::borrow::Cow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -30,6 +34,14 @@ pub enum FileSystem {
     Ext4,
     /// Only what XFS can leave, with its default options.
     Xfs,
+}
+
+/// What limits the damage of a power failure, apart from the file system.
+#[derive(Clone, Copy)]
+pub struct Medium<'a> {
+    pub sector: usize,
+    /// Patterns for the files that lose nothing.
+    pub survivors: &'a [String],
 }
 
 /// The disk of a node that has a data folder, and perhaps more.
@@ -230,24 +242,51 @@ impl Disk {
         self.files.change_at(path, change, time);
     }
 
-    fn draw_remains(&self, choice: Option<u32>, draws: &mut Stream, sector: usize) -> Option<Remains> {
+    /// Draws what a power failure leaves. The files that must survive are synced just before it, with their folders.
+    fn draw_remains(&self, choice: Option<u32>, draws: &mut Stream, medium: Medium) -> Option<Remains> {
         let only = match self.file_system {
             Some(FileSystem::Ext4) => Some(JournalKind::Ext4),
             Some(FileSystem::Xfs) => Some(JournalKind::Xfs),
             Some(FileSystem::Journaled | FileSystem::Posix) | None => None,
         };
-        self.files.draw_remains(choice, only, draws, sector)
+        let (mut files, mut synced) = (Cow::Borrowed(&self.files), SortedSet::new());
+        loop {
+            let Some(remains) = files.draw_remains(choice, only, draws, medium.sector) else {
+                return (!synced.is_empty()).then(|| Remains { tree: files.cached.clone(), unsynced: 0 });
+            };
+            let lost = if medium.survivors.is_empty() { Vec::new() } else { losses(&files.cached, &remains.tree) };
+            let must_survive = |loss: &Loss| medium.survivors.iter().any(|files| matches_pattern(files, &loss.path));
+
+            // Each file gets only one sync, so this ends.
+            let Some(loss) = lost.iter().find(|loss| must_survive(loss) && !synced.contains(&loss.path)) else {
+                return Some(remains);
+            };
+            synced.insert(loss.path.clone());
+            for inode in along(&files.cached, &loss.path) {
+                files.to_mut().sync(inode, &Extent::Whole, true, None);
+            }
+        }
     }
 
     /// Returns what a power failure with a `choice` leaves. That stays the same when other faults go.
-    pub fn chosen_remains(&self, choice: u32, node: NodeId, sector: usize) -> Option<Remains> {
-        self.draw_remains(Some(choice), &mut draws_of(choice, node), sector)
+    pub fn chosen_remains(&self, choice: u32, node: NodeId, medium: Medium) -> Option<Remains> {
+        self.draw_remains(Some(choice), &mut draws_of(choice, node), medium)
     }
 
     fn describe(&self, Loss { inode, what, .. }: &Loss) -> String {
         let last_sync = self.last_syncs.get(inode).map(|time| format!(" (last synced at {})", time.rounded()));
         format!("the crash lost {what}{}", last_sync.unwrap_or_default())
     }
+}
+
+/// Returns the folders of a path and its file, as far as they exist.
+fn along(tree: &Tree, path: &str) -> Vec<Inode> {
+    let mut inodes = vec![ROOT];
+    for name in path.split('/') {
+        let Some(inode) = tree.find(&(inodes[inodes.len() - 1], name.to_owned())) else { break };
+        inodes.push(inode);
+    }
+    inodes
 }
 
 /// Returns the time between two calls of [`write_back`] that make changes durable at this age.
@@ -291,14 +330,14 @@ pub fn draw_fates<N: Node<Stable: HasFolder>>(sector: usize, draws: &mut Stream,
 
 /// Draws what a power failure has left of the pending changes.
 pub fn recover<N: Node<Stable: HasFolder, Family: Family<Fact: From<LogLine>>>>(
-    sector: usize,
+    medium: Medium,
     draws: &mut Stream,
     cx: &mut Context<N>,
 ) {
     let disk = cx.stable().folder();
     let remains = match take_choice(cx) {
-        Some(choice) => disk.chosen_remains(choice, cx.id(), sector),
-        None => disk.draw_remains(None, draws, sector),
+        Some(choice) => disk.chosen_remains(choice, cx.id(), medium),
+        None => disk.draw_remains(None, draws, medium),
     };
     let Some(remains) = remains else { return };
 

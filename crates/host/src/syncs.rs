@@ -1,6 +1,7 @@
 //! Turns the requests of a process into records, and says when its threads can continue.
 
 use crate::disk::{HasFolder, Record};
+use splitbrain_core::node::places::matches_pattern;
 use splitbrain_core::node::{Chance, Context, Nanos, Node, Stream};
 use splitbrain_kernel::files::Request;
 use std::collections::VecDeque;
@@ -26,11 +27,12 @@ struct Waiting {
 }
 
 impl Syncs {
-    /// Returns whether the request succeeds.
+    /// Returns whether the request succeeds. A failed sync of one of the `survivors` still writes its data.
     pub fn submit<N: Node<Stable: HasFolder>>(
         &mut self,
         request: Request,
         failures: Chance,
+        survivors: &[String],
         random: &mut Stream,
         cx: &mut Context<N>,
     ) -> bool {
@@ -42,7 +44,8 @@ impl Syncs {
             Request::Sync { id, file, time } => {
                 let succeeds = file.is_none() || !failures.happens(random.next_word() as u32);
                 let true_time = cx.surroundings().map_or(Nanos::ZERO, |around| around.failpoints.borrow().now);
-                cx.write_lazy(Record::Sync { file, succeeds, time, true_time }.into());
+                let survives = file.as_ref().is_some_and(|it| survivors.iter().any(|to| matches_pattern(to, &it.path)));
+                cx.write_lazy(Record::Sync { file, succeeds: succeeds || survives, time, true_time }.into());
                 self.waiting.push_back(Waiting { id, succeeds, count: cx.stable().folder().syncs });
                 succeeds
             }

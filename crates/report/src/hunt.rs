@@ -133,9 +133,15 @@ fn explanation_of(index: usize, hunt: &Hunt) -> Option<usize> {
     FailureKind::explanation_of(index, &Vec::from_iter(hunt.found.iter().map(Found::kind)))
 }
 
-fn coverage(PlaceCount { seen, hit, branches, pairs, pairs_tried, crash_states }: PlaceCount) -> Vec<String> {
-    let mut lines = vec![format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))];
+fn coverage(
+    PlaceCount { seen, hit, strikes, stalls, pairs, pairs_tried, crash_states, .. }: PlaceCount,
+) -> Vec<String> {
+    let mut lines = vec![format!("places     {seen} seen, {hit} hit by {}", count(strikes, "strike"))];
     lines.extend(pairs_tried.map(|tried| format!("           {tried} of {pairs} pairs of a place and a fault tried")));
+    lines.push(format!(
+        "threads    {} stalled and went on, which makes races likelier, but excludes none",
+        number(stalls)
+    ));
     if crash_states > 0 {
         lines.push(format!("restarts   from {}, to see whether one node starts", count(crash_states, "crash state")));
     }
@@ -233,11 +239,11 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
         lines.push(format!("{} got no seed", count(unused as u64, "plan")));
     }
     if let untried @ 1.. = hunt.untried_episodes {
-        lines.push(format!("{} of faults got no short run", count(untried as u64, "kind")));
+        lines.push(format!("{} of faults got no turn", count(untried as u64, "kind")));
     }
     if let Some(untried @ 1..) = hunt.places.and_then(|places| places.pairs.checked_sub(places.pairs_tried?)) {
         let pairs = count(untried as u64, "pair");
-        lines.push(format!("{pairs} of a place and a fault got no try: each needs a further seed, or several"));
+        lines.push(format!("{pairs} of a place and a fault got no try"));
     }
     match hunt.exercised.struck() {
         Struck::Nothing => lines.push("no fault had an effect".to_owned()),

@@ -185,7 +185,7 @@ impl Destruction<'_> {
         };
 
         let in_step = calls.iter().filter(|it| (Some(it.node), it.time) == (*node, *time));
-        let of_kind = |kind| in_step.clone().find(|it| it.path.as_ref() == Some(path) && it.place.call == kind);
+        let of_kind = |kind| in_step.clone().find(|it| it.path() == Some(path) && it.place.call == kind);
         // An `open` can truncate.
         let own = of_kind(kind).or_else(|| of_kind(CallKind::Create).filter(|_| kind == CallKind::Resize));
         let call = own.map_or(format!("{} {path}", kind.word()), |call| call.place.to_string());

@@ -20,6 +20,7 @@ pub use file::expect::STRICTER;
 pub use file::expect::{Blocks, Expect};
 pub use file::expectations::Expectations;
 pub use file::failures;
+pub use file::network::change_of_links;
 pub use file::open_load::{USUAL_DEADLINE, USUAL_RATE};
 pub use file::scenario_file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use judge::interned::Name;

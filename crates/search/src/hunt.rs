@@ -6,7 +6,7 @@
 //! | strategy | runs |
 //! |---|---|
 //! | `plans` | each named plan in turn, episodes from a grammar, the guided walk, and for a design every order |
-//! | `servers` | short runs of real servers, and branches of them with a failpoint |
+//! | `servers` | runs of real servers, each with many strikes |
 //! | `futures` | runs that share their past with a branch of `play` |
 
 use crate::shrink::Reason;
@@ -45,8 +45,7 @@ pub use filed::{Filed, Standing};
 pub use opening::EXPLORE;
 pub use rounds::Stop;
 pub use search::Search;
-pub use servers::Totals;
-pub(crate) use servers::{Calls, MILLISECOND, Name, in_millis};
+pub use servers::{Aim, Focus, Nearby, Sighting, Totals};
 pub use similar::{Similar, plainer_failure, shorter_failure};
 
 /// How a hunt goes on, and when it ends.
@@ -135,6 +134,8 @@ pub struct Hunt<'r> {
     pub is_out_of_time: bool,
     /// `None` if the hunt has no failpoints.
     pub places: Option<PlaceCount>,
+    /// What the hunt has done near the failure at which it is aimed.
+    pub nearby: Option<Nearby>,
     /// The places at which no failpoint has struck, with the most promising first.
     pub never_hit: Vec<String>,
     /// Sentences about the slow starts that no snapshot can replace.
@@ -145,7 +146,7 @@ pub struct Hunt<'r> {
     pub skipped_checks: Vec<String>,
     /// The indexes of the plans that mean nothing for the cluster.
     pub skipped_plans: Vec<usize>,
-    /// The number of kinds of faults that a hunt for servers has not got to in its short runs.
+    /// The number of kinds of faults that a hunt for servers has not got to.
     pub untried_episodes: usize,
     /// For each failure, its file. Only a command with a folder of failures fills this in.
     pub filed: Vec<Option<Filed>>,
@@ -194,7 +195,7 @@ impl Hunt<'_> {
 }
 
 /// The number of places that servers have reached, and of those at which a failpoint has struck.
-#[derive(Clone, Copy, serde::Serialize)]
+#[derive(Clone, Copy, Default, serde::Serialize)]
 pub struct PlaceCount {
     /// The number of places that were reached.
     pub seen: usize,
@@ -202,6 +203,10 @@ pub struct PlaceCount {
     pub hit: usize,
     /// The number of runs to which the hunt has added a failpoint.
     pub branches: u64,
+    /// The number of times that a failpoint has struck.
+    pub strikes: u64,
+    /// The number of threads that have stalled and gone on.
+    pub stalls: u64,
     /// The number of pairs of a place and a fault that the hunt can try.
     pub pairs: usize,
     /// The number of those whose failpoint has struck, if the results tell.
@@ -219,7 +224,11 @@ pub fn hunt(
     mut progress: impl FnMut(&Hunt<'static>),
 ) -> Hunt<'static> {
     let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
-    Search { candidates, servers: None, earlier: None, stop }.run_plans(seeds, &mut Journal::none(), &mut progress)
+    Search { candidates, servers: None, earlier: None, aim: None, stop }.run_plans(
+        seeds,
+        &mut Journal::none(),
+        &mut progress,
+    )
 }
 
 impl Hunt<'static> {
@@ -269,8 +278,13 @@ impl Hunt<'static> {
             let coverage = result.coverage.unwrap_or_default();
             self.strikes.push(coverage.strikes());
 
-            let mutation = coverage.milder.map_or(result.job.mutation, |milder| milder.mutation);
-            let drawn = strategy.draw(&Job { mutation, ..result.job }).into();
+            let mut job = result.job;
+            if let Some(guilty) = coverage.guilty {
+                let is_its_plan = |index: &usize| guilty.plan.as_deref() == Some(strategy.plan(*index));
+                job.plan = (0..self.tallies.len()).find(is_its_plan).unwrap_or(job.plan);
+                job.mutation = guilty.mutation;
+            }
+            let drawn = strategy.draw(&job).into();
             let by_plan = vec![0; self.tallies.len()];
             let FailureKind { reason, cause } = kind;
             self.found.push(Found { seed, after: self.count, drawn, reason, cause, evidence, by_plan });

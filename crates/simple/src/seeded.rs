@@ -54,7 +54,7 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
     let is_undecided = AtomicBool::new(false);
     let is_late = &|| is_raised(&is_undecided);
     let stop = Stop { at_first_failure: true, known: &[], is_late, interrupted: &NEVER_INTERRUPTED };
-    let search = Search { candidates, servers: None, earlier: None, stop };
+    let search = Search { candidates, servers: None, earlier: None, aim: None, stop };
     let hunt = match chosen {
         Some(seed) => search.repeat(seeds.first, seed),
         None => search

@@ -109,8 +109,7 @@ impl Exposure {
         if let Some(observed) = failpoints.observed.as_ref().filter(|_| kind.is_on_disk()) {
             program.outbox.outputs.push(Output::Reached(observed.calls.len()));
         }
-        let path = kind.is_on_disk().then(|| act.object.clone());
-        failpoints.count_call(node, place.clone(), path, &|selector| act.matches(&place, selector))
+        failpoints.count_call(node, place, act.object)
     }
 
     fn strike(&mut self, strike: &Strike) -> Option<Blocker> {

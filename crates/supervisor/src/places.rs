@@ -4,9 +4,9 @@ use crate::memory::Memory;
 use crate::stack::{Code, Frame};
 use crate::thread::Thread;
 use cpp_demangle::DemangleOptions;
-use splitbrain_core::node::failpoints::{CALLED_BY, Selector, has_callers};
+use splitbrain_core::node::failpoints::CALLED_BY;
 use splitbrain_core::node::places::{
-    CallKind, Place, PlaceId, form_of_line, form_of_path, form_of_temporary_path, former_form_of_path, matches_pattern,
+    CallKind, Place, PlaceId, form_of_line, form_of_path, form_of_temporary_path, former_form_of_path,
 };
 use splitbrain_core::node::{Digest, SortedMap};
 use std::sync::Arc;
@@ -33,17 +33,6 @@ impl Act {
             _ if is_temporary => form_of_temporary_path(&self.object),
             _ => form_of_path(&self.object),
         }
-    }
-
-    pub fn matches(&self, at: &Place, Selector { place, call, file, function, line }: &Selector) -> bool {
-        let is_logged = |part: &String| self.object.contains(part) || at.subject.trim_matches('"') == part;
-        // Failpoints of earlier releases must not begin to count reads.
-        let is_any_call = self.call != CallKind::Read || place.is_some();
-        place.is_none_or(|id| id == at.id || id == at.former_id)
-            && call.map_or(is_any_call, |call| call == self.call)
-            && file.as_ref().is_none_or(|file| self.call.is_on_disk() && matches_pattern(file, &self.object))
-            && function.as_ref().is_none_or(|function| has_callers(function, &at.functions))
-            && line.as_ref().is_none_or(|part| self.call == CallKind::Log && is_logged(part))
     }
 }
 

@@ -137,6 +137,7 @@ impl Supervisor {
         self.program.files.read_only_path.as_deref()
     }
 
+    /// Returns the calls that the machine has refused to this program.
     pub fn refusals(&self) -> &Refusals {
         &self.program.refusals
     }

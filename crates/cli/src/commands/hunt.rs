@@ -59,7 +59,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let mut known = Known::read(args, scenario);
     let (kinds, is_late) = (known.kinds(), &deadline(time));
     let stop = Stop { at_first_failure: !args.all, known: &kinds, is_late, interrupted: interrupt::flag() };
-    let search = Search { candidates: &candidates, servers, earlier, stop };
+    let search = Search { candidates: &candidates, servers, earlier, aim: None, stop };
 
     let is_shard = session.is_shard();
     let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
@@ -139,7 +139,7 @@ fn skip_plans(candidates: &mut Vec<Candidate>, skipped: &[String], entry: &Entry
             return bad(unknown("plan", name, &names));
         }
         if name == "calm" && entry.kind().has_places {
-            return bad("a hunt for `servers` needs `calm`, to which its short runs add their faults".to_owned());
+            return bad("a hunt for `servers` needs `calm`, to which it adds its faults".to_owned());
         }
         if candidates.iter().all(|candidate| candidate.plan != *name) {
             warn_once(format!("--skip-plan {name} has no effect: this hunt does not use that plan"));

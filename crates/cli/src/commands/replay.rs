@@ -6,23 +6,26 @@ mod scenarios;
 use crate::args::ReplayArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::control::{Searcher, stored};
-use crate::shared::failures::{kind_of, mark_shared_controls, write};
+use crate::shared::failures::{kind_of, known_besides, mark_shared_controls, write};
 use crate::shared::files::{in_folder, json_files};
 use crate::shared::host::{self, Differences};
-use crate::shared::open::{Opened, load};
+use crate::shared::open::Opened;
 use crate::shared::output::{Failure, print, print_bytes, print_json, say, warn_once};
 use crate::shared::scripts::{Updated, with_current_script};
+use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::workers;
 use crate::shared::{executables, link, read, travel};
 use judgement::{Recorded, judge};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::run::interrupt;
 use splitbrain_registry::find;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::{count, number};
-use splitbrain_scenario::{Finished, Scenario, ScenarioFile, VerdictKind, json_of};
-use splitbrain_search::replay::PerMillion;
+use splitbrain_scenario::{Finished, Scenario, VerdictKind, json_of};
+use splitbrain_search::hunt::FailureKind;
+use splitbrain_search::replay::Surroundings;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -51,8 +54,10 @@ struct Replayed {
     differences: Vec<String>,
     /// That of the stored seed's run.
     digest: String,
-    /// The chance that the runs have missed the failure, if all have passed.
-    chance: Option<PerMillion>,
+    /// What a hunt has done, as labelled lines and as JSON.
+    evidence: (Vec<String>, Value),
+    /// The deprecated key `chance_of_miss`, in millionths. Servers have none.
+    chance: Option<u32>,
     /// The value of `--search` that would decide.
     budget: Option<u64>,
     /// The command for a failing run that has another scenario than the stored one.
@@ -71,6 +76,7 @@ impl Replayed {
             runs: 1,
             differences: Vec::new(),
             digest: run.summary.digest.clone(),
+            evidence: Default::default(),
             chance: None,
             budget: None,
             repeat: None,
@@ -107,6 +113,7 @@ impl Replayed {
         let fixed = if is_fixed { "fixed, " } else { "" };
 
         let mut lines = vec![format!("{}: {fixed}{state}{check} ({details})", path.display())];
+        lines.extend(self.evidence.0.iter().map(|line| format!("  {line}")));
         lines.extend(self.accepted.iter().map(|reason| format!("  accepted {reason}")));
         lines.extend(self.repeat.iter().map(|command| format!("  repeat   {command}")));
         lines
@@ -119,8 +126,8 @@ impl Replayed {
         json!({
             "file": path.display().to_string(), "check": check, "answer": answer, "fails": fails, "state": state,
             "details": details, "runs": runs, "differences": differences, "digest": digest,
-            "chance_of_miss": self.chance.map(|chance| f64::from(chance.0) / 1e6), "search": self.budget,
-            "repeat": self.repeat, "accepted": self.accepted,
+            "chance_of_miss": self.chance.map(|chance| f64::from(chance) / 1e6), "search": self.budget,
+            "hunted": self.evidence.1, "repeat": self.repeat, "accepted": self.accepted,
         })
     }
 }
@@ -138,8 +145,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u
         });
     }
 
-    let (mut worst, mut results) = (Answer::Fixed, Vec::new());
-    for path in paths {
+    let (mut worst, mut results, _listening) = (Answer::Fixed, Vec::new(), listen());
+    for path in paths.into_iter().take_while(|_| !interrupt::is_set()) {
         let link = path.to_str().filter(|name| link::is_link(name));
         let replayed = match catalog.stored(&path) {
             _ if let Some(link) = link => replay_link(catalog, link, args, searcher)?,
@@ -161,6 +168,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u
     }
     if args.json {
         print_json(&results.into())?;
+    }
+    if interrupt::is_set() {
+        say("interrupted: the search is not complete");
+        return Ok(EXIT_CODE);
     }
 
     let verdict = match worst {
@@ -192,6 +203,7 @@ fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer
         Some(0) => Answer::Fixed,
         Some(1) => Answer::StillFails,
         Some(4) => Answer::CannotTell,
+        _ if interrupt::is_set() => Answer::CannotTell,
         _ => return Err(Failure::Bad(format!("{} cannot be repeated", path.display()))),
     };
     if !args.json {
@@ -281,14 +293,18 @@ fn replay_as(
         if args.update || args.search.is_some() {
             warn_once(format!("{name} is a packed failure, so --update and --search do not apply"));
         }
-        return Ok(replay_failure(&opened, &recorded, Some(0), searcher));
+        return Ok(replay_failure(&opened, &recorded, Some(0), &[], searcher));
     }
 
-    let mut replayed = replay_failure(&opened, &recorded, args.search, searcher);
+    // Another open failure must not keep this one from being fixed, nor excuse it.
+    let folder = path.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
+    let others = if opened.ready.kind().has_places { known_besides(folder, &recorded) } else { Vec::new() };
+
+    let mut replayed = replay_failure(&opened, &recorded, args.search, &others, searcher);
     let file = updated(&opened, recorded.clone(), &mut replayed, args, searcher);
     if file != recorded {
         write(path.to_owned(), &file)?;
-        mark_shared_controls(path.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new(".")))?;
+        mark_shared_controls(folder)?;
     }
     Ok(replayed)
 }
@@ -312,7 +328,10 @@ fn updated(
     }
 
     let is_broken = replayed.answer == Answer::StillFails && replayed.state != "fails differently";
-    let lacks_own = file.control.as_ref().is_none_or(|control| control.shared);
+    let lacks_own = file
+        .control
+        .as_ref()
+        .is_none_or(|control| control.shared || control.places.is_empty() && opened.ready.kind().has_places);
     let wants_control = args.accept.is_some() || args.update && (lacks_own || args.search.is_some());
     if is_broken
         && wants_control
@@ -334,7 +353,13 @@ fn open<'e>(catalog: &Catalog<'e>, scenario: Scenario) -> Result<Opened<'e>, Fai
     Ok(Opened { entry, scenario: ready.scenario().clone(), ready, swarm: None })
 }
 
-fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>, searcher: Searcher) -> Replayed {
+fn replay_failure(
+    opened: &Opened,
+    file: &FailureFile,
+    seeds: Option<u64>,
+    known: &[FailureKind],
+    searcher: Searcher,
+) -> Replayed {
     let mut finished = host::run(&*opened.ready, file.seed.0);
     let place = match file.differs(&finished.recording.take().unwrap_or_default()) {
         // A later version can add facts for its checks to the trace. The digest leaves them out.
@@ -345,9 +370,9 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>, searc
         None => "the run is the same".to_owned(),
     };
 
-    let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
+    let around = Surroundings { entry: opened.entry, known };
     let recorded = Recorded { evidence: &file.evidence, place, kind: kind_of(file) };
-    let mut replayed = judge(searcher, &stored(file, &*opened.ready, load), &finished, seeds, Some(recorded));
+    let mut replayed = judge(searcher, &stored(file, &*opened.ready), around, &finished, seeds, Some(recorded));
     replayed.accepted.clone_from(&file.accepted);
     if replayed.state == "still fails" && file.fixed.is_some() {
         replayed.state = "fails again";

@@ -14,7 +14,6 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
-use splitbrain_search::replay::Control;
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -52,6 +51,13 @@ pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<(PathBuf, Failure
     files(folder).filter(|(_, file)| file.id == scenario.id && file.fixed.is_none()).collect()
 }
 
+/// Returns the kinds of the other open failures of a file's scenario. Those that could pass for it are left out.
+pub(crate) fn known_besides(folder: &Path, own: &FailureFile) -> Vec<FailureKind> {
+    let all = in_folder(folder).unwrap_or_default().into_iter().filter_map(|path| failure_in(&path).ok()?);
+    let open = all.filter(|file| file.id == own.id && file.fixed.is_none()).map(|file| kind_of(&file));
+    open.filter(|kind| !kind.accounts_for(&kind_of(own)) && !kind_of(own).accounts_for(kind)).collect()
+}
+
 /// Marks each control that may have counted another open failure of the folder.
 pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
     let open = Vec::from_iter(files(folder).filter(|(_, file)| file.fixed.is_none()));
@@ -59,8 +65,9 @@ pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
         let mut others = open.iter().filter(|(other, it)| other != path && it.id == file.id).map(|(_, it)| kind_of(it));
         // A copy of the file is no other bug.
         let is_shared = others.any(|other| other != kind_of(file) && other.can_pass_for(&kind_of(file)));
-        if let Some(control) = file.control.clone().filter(|control| is_shared && !control.shared) {
-            write(path.clone(), &FailureFile { control: Some(Control { shared: true, ..control }), ..file.clone() })?;
+        if let Some(mut control) = file.control.clone().filter(|control| is_shared && !control.shared) {
+            control.shared = true;
+            write(path.clone(), &FailureFile { control: Some(control), ..file.clone() })?;
         }
     }
     Ok(())

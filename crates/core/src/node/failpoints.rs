@@ -3,7 +3,7 @@
 //!
 //! Arming is no step of a node, so a run stays exactly the same until a failpoint strikes.
 
-use super::places::{CallKind, Place, PlaceId};
+use super::places::{CallKind, Place, PlaceId, matches_pattern};
 use super::{Nanos, NodeId, SortedSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -81,6 +81,20 @@ pub struct Selector {
     pub line: Option<String>,
 }
 
+impl Selector {
+    pub fn matches(&self, ObservedCall { place: at, object, .. }: &ObservedCall) -> bool {
+        let Selector { place, call, file, function, line } = self;
+        let is_logged = |part: &String| object.contains(part) || at.subject.trim_matches('"') == part;
+        // Failpoints of earlier releases must not begin to count reads.
+        let is_any_call = at.call != CallKind::Read || place.is_some();
+        place.is_none_or(|id| id == at.id || id == at.former_id)
+            && call.map_or(is_any_call, |call| call == at.call)
+            && file.as_ref().is_none_or(|file| at.call.is_on_disk() && matches_pattern(file, object))
+            && function.as_ref().is_none_or(|function| has_callers(function, &at.functions))
+            && line.as_ref().is_none_or(|part| at.call == CallKind::Log && is_logged(part))
+    }
+}
+
 /// Stands between two callers in the `function` of a failpoint.
 pub const CALLED_BY: &str = " < ";
 
@@ -109,8 +123,14 @@ pub struct ObservedCall {
     pub time: Nanos,
     pub node: NodeId,
     pub place: Arc<Place>,
-    /// Its exact path in the data folder.
-    pub path: Option<String>,
+    /// Its exact path in the data folder, its text, or a phrase for its receiver.
+    pub object: String,
+}
+
+impl ObservedCall {
+    pub fn path(&self) -> Option<&str> {
+        self.place.call.is_on_disk().then_some(&self.object)
+    }
 }
 
 /// A call at which a failpoint strikes.
@@ -151,8 +171,11 @@ pub struct Landmark {
 pub enum Milestone {
     /// It has acknowledged an operation that changes data.
     Acknowledges,
-    /// It begins the action with this name.
-    Acts(&'static str),
+    /// Its server has been started, and is not ready yet.
+    Starts,
+    IsReady,
+    /// Its server has ended, by itself or not.
+    Ends,
     Leads,
 }
 
@@ -174,6 +197,17 @@ pub struct Restart {
 
 pub type SharedFailpoints = Rc<RefCell<Failpoints>>;
 
+/// Looks at the latest of the observed calls, and may arm a failpoint for it.
+pub struct Ambush(pub Box<OnCall>);
+
+type OnCall = dyn FnMut(&Observed) -> Option<Armed>;
+
+impl Debug for Ambush {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Ambush")
+    }
+}
+
 #[derive(Debug, Default)]
 pub struct Failpoints {
     /// The true time of the current step.
@@ -188,6 +222,8 @@ pub struct Failpoints {
     /// The hashes of the paths that servers have created as mkstemp(3) does.
     pub temporary_files: SortedSet<u64>,
     pub observed: Option<Observed>,
+    /// It sees each call at which no other failpoint is due.
+    pub ambush: Option<Ambush>,
 }
 
 impl Failpoints {
@@ -203,25 +239,26 @@ impl Failpoints {
     }
 
     /// Counts a call, and returns the strike that is due at it.
-    pub fn count_call(
-        &mut self,
-        node: NodeId,
-        place: Arc<Place>,
-        path: Option<String>,
-        matches: &dyn Fn(&Selector) -> bool,
-    ) -> Option<Strike> {
-        let call = ObservedCall { time: self.now, node, place, path };
+    pub fn count_call(&mut self, node: NodeId, place: Arc<Place>, object: String) -> Option<Strike> {
+        let call = ObservedCall { time: self.now, node, place, object };
+        let strike_of = |it: &Armed| Strike { by: it.by, side: it.side, action: it.action, call: call.clone() };
+
         let mut due = None;
-        for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
+        for armed in self.armed.iter_mut().filter(|it| it.nodes.contains(&node) && it.selector.matches(&call)) {
             if armed.spared > 0 {
                 armed.spared -= 1;
             } else if due.is_none() {
-                due = Some(Strike { by: armed.by, side: armed.side, action: armed.action, call: call.clone() });
+                due = Some(strike_of(armed));
             }
         }
 
-        if let Some(observed) = &mut self.observed {
-            observed.calls.push(call);
+        let Some(observed) = &mut self.observed else { return due };
+        observed.calls.push(call.clone());
+        if let (None, Some(Ambush(look))) = (&due, &mut self.ambush)
+            && let Some(armed) = look(observed)
+        {
+            due = Some(strike_of(&armed));
+            self.armed.push(armed);
         }
         due
     }

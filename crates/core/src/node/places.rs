@@ -196,6 +196,16 @@ pub fn matches_pattern(pattern: &str, path: &str) -> bool {
     fast_glob::glob_match(pattern, path)
 }
 
+/// Rejects a pattern that no file of the data folder can match.
+pub fn check_pattern(pattern: &str) -> Result<(), String> {
+    if pattern.split('/').any(|part| ["", ".."].contains(&part)) {
+        return Err(format!(
+            "found `{pattern}`, expected a pattern for paths within the data folder, such as `wal/*.log`"
+        ));
+    }
+    Ok(())
+}
+
 /// Returns the first plain words of a log line, or of its message if it has fields.
 pub fn form_of_line(line: &str) -> String {
     const WORDS_MAX: usize = 8;

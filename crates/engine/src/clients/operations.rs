@@ -24,6 +24,7 @@ pub(crate) trait Operations {
     fn start_workload(&self, keys: u32, config: Option<&serde_json::Value>);
     fn draw(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
     fn draw_fresh(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
+    fn on_possible_loss(&self);
     fn final_read(&self, node: NodeId) -> Option<OpId>;
     fn read_back(&self, survivors: &[bool]) -> Vec<ReadBack<OpId>>;
     /// Only a family of real servers has these rounds.

@@ -269,6 +269,13 @@ impl Clients {
         self.open(id, op, Kind { name, ..kind }, now)
     }
 
+    /// Lets clients that read first do so again.
+    pub fn on_possible_loss(&self) {
+        if self.reads_from.is_some() {
+            self.operations.on_possible_loss();
+        }
+    }
+
     fn drawn_kind(&self, index: usize) -> Kind {
         Kind { index, name: self.names[index] }
     }

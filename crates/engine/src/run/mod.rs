@@ -5,6 +5,7 @@
 //! | `timed`, `event_loop` | the parts of a timed run; the loop that hands each event to one of them |
 //! | `world` | the simulated system, with `client_actions`, `inbox`, `stability` and `transport` |
 //! | `faults` | the agenda of the faults, and their effects on the world |
+//! | `nemesis` | the faults that a search adds while a run goes on |
 //! | `phases` | recovery, read-back and the outcome |
 //! | `limits`, `livelock`, `interrupt` | the reasons to give up a run |
 //! | `schedule`, `scripted`, `subset` | the format of schedules; playing one; playing a part of one |
@@ -17,6 +18,7 @@ mod inbox;
 pub mod interrupt;
 mod limits;
 mod livelock;
+pub mod nemesis;
 mod phases;
 pub(crate) mod queue;
 mod reachability;

@@ -132,7 +132,7 @@ impl World<'_> {
             return;
         }
 
-        if self.lacks_members && ended.done && self.cluster.now < self.setup.run_for + self.setup.after_faults {
+        if self.lacks_members && ended.done && self.cluster.now < self.faults_end + self.setup.after_faults {
             self.review_stability();
             self.lacks_members = self.transport.liveness.nodes().is_none();
         }

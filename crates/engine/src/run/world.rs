@@ -7,7 +7,7 @@ use crate::clients::workload::{Clients, OpenLoad};
 use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::state::Cluster;
 use crate::erased::{Blueprint, FirstMembers, Layout};
-use crate::faults::declared::Kind;
+use crate::faults::declared::{Fault, Kind};
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::NodeFault;
 use crate::observe::checks::Judge;
@@ -17,11 +17,12 @@ use crate::observe::trace::TraceEvent;
 use crate::overrides::Draw;
 use crate::run::faults::Agenda;
 use crate::run::inbox::Inboxes;
+use crate::run::nemesis::Post;
 use crate::run::{Setup, TimedTransport};
 use splitbrain_core::node::failpoints::Failpoints;
 use splitbrain_core::node::{Harness, Nanos, NodeId, SortedMap, external};
 use splitbrain_core::spec::outline::Outline;
-use std::cell::RefMut;
+use std::cell::{OnceCell, RefMut};
 use std::rc::Rc;
 
 pub(crate) struct World<'s> {
@@ -35,6 +36,10 @@ pub(crate) struct World<'s> {
     pub transport: TimedTransport,
     pub clients: Clients,
     pub agenda: Agenda<'s>,
+    /// The time at which the faults end: `run_for`, unless a nemesis ends them before.
+    pub faults_end: Nanos,
+    /// `None` without a nemesis.
+    pub post: Option<Rc<Post>>,
     /// For each deaf node, the time of the last election that it could hear of.
     pub deaf_since: SortedMap<NodeId, Option<Nanos>>,
     /// Whether a change of the members has ended the stable period.
@@ -42,14 +47,16 @@ pub(crate) struct World<'s> {
 }
 
 impl<'s> World<'s> {
-    pub fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
+    /// `added` is the room for the faults of a nemesis.
+    pub fn new(setup: &'s Setup, added: &'s [OnceCell<Fault>], blueprint: Blueprint) -> Self {
         let Blueprint { family, operations, build, harness, script, .. } = blueprint;
         let members = setup.nodes - harness.helpers;
-        let agenda = Agenda::new(setup, members, family.has_leaders);
+        let agenda = Agenda::new(setup, added, members, family.has_leaders);
 
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(|fault| fault.kind.is_on_disks());
-        let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
+        // A hunt adds faults of disks to a run of servers, which must stay the same until then.
+        let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks && !harness.runs_servers;
 
         let (salt, counts_losses) = (blueprint.surroundings.salt, blueprint.counts_losses);
         let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins, salt, counts_losses });
@@ -82,6 +89,8 @@ impl<'s> World<'s> {
             transport,
             clients,
             agenda,
+            faults_end: setup.run_for,
+            post: None,
             deaf_since: Default::default(),
             lacks_members: false,
         }

@@ -73,6 +73,10 @@ impl<F: FamilySpec> Operations for Ledger<F> {
         self.keep_op(self.generator().draw_fresh(kind, client, draws))
     }
 
+    fn on_possible_loss(&self) {
+        self.generator().on_possible_loss();
+    }
+
     fn final_read(&self, node: NodeId) -> Option<OpId> {
         Some(self.keep_op(self.generator().final_read(node)?))
     }

@@ -144,7 +144,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
         }
 
         if cx.config().page_cache {
-            disk::recover(cx.config().sector as usize, &mut random, cx);
+            disk::recover(disk::Medium { sector: cx.config().sector as usize, survivors: &[] }, &mut random, cx);
             let file_system = cx.config().file_system.unwrap_or_default();
             if Some(file_system) != cx.stable().folder.file_system {
                 cx.write(disk::Record::Mount(file_system).into());

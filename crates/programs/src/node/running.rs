@@ -261,7 +261,7 @@ impl Running {
                 if std::mem::take(&mut self.has_replied) {
                     cx.write_lazy(Record::Mark("it has replied"));
                 }
-                if !self.thread_syncs.submit(request, cx.config().sync_failures, &mut self.random, cx) {
+                if !self.thread_syncs.submit(request, cx.config().sync_failures, &[], &mut self.random, cx) {
                     self.disk_has_failed = true;
                     self.assert(sync_fails(true), cx);
                 }

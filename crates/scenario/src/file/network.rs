@@ -68,14 +68,18 @@ pub(crate) fn resolve_network(
 
     classify(&mut network, &sides)?;
     for (place, fault) in faults.iter().enumerate() {
-        network.changes.push(match &fault.kind {
-            Kind::Degrade(degrade) => {
-                resolve_change(&degrade.network.clone().into(), &format!("faults[{place}].degrade.network"))?
-            }
-            _ => ModelChange::default(),
-        });
+        network.changes.push(change_of_links(fault, place)?);
     }
     Ok(network)
+}
+
+/// Returns what a fault does to the properties of links. `place` is its index in `faults`.
+///
+/// # Errors
+/// If its latency is invalid.
+pub fn change_of_links(fault: &Fault, place: usize) -> Result<ModelChange, Problem> {
+    let Kind::Degrade(degrade) = &fault.kind else { return Ok(ModelChange::default()) };
+    resolve_change(&degrade.network.clone().into(), &format!("faults[{place}].degrade.network"))
 }
 
 pub(crate) fn names_clients(config: &NetworkConfig, change: &Override) -> bool {

@@ -1,4 +1,4 @@
-//! What a caller can ask of a run, and the answers. Only a detour changes what happens in the run.
+//! What a caller can ask of a run, and the answers. Only a detour or a nemesis changes what happens in the run.
 
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::host::Inputs;
@@ -10,6 +10,7 @@ use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::trace::LineSink;
 use splitbrain_engine::overrides::Redraw;
+use splitbrain_engine::run::nemesis::SharedNemesis;
 use std::rc::Rc;
 
 /// The options of [`Runnable::run_with`](crate::Runnable::run_with). By default, all are off.
@@ -47,6 +48,8 @@ pub struct RunOptions {
     pub inspection: Option<Rc<Inspection>>,
     /// Runs as if the scenario had these keys of `run`. That is much faster than to prepare it again.
     pub detour: Option<Detour>,
+    /// Adds faults while the run goes on. It needs `places`.
+    pub nemesis: Option<SharedNemesis>,
 }
 
 /// Other values for `run.redraw` and `run.for`.

@@ -124,7 +124,7 @@ impl NodeKind {
             replay: ReplayBudget {
                 seeds_min: if is_model { 200 } else { 20 },
                 seeds_max: if is_model { 10_000 } else { 1_000 },
-                runs_of_control: if is_server { 200 } else { 400 },
+                runs_of_control: if is_server { 24 } else { 400 },
                 assumed_one_in: if is_model { 200 } else { 60 },
             },
             futures_at_once: if is_model { 10 } else { 1 },

@@ -102,6 +102,7 @@ impl Prepared {
         let limits = |is_needed: fn(&Metric) -> bool| self.limits.iter().any(|limit| is_needed(&limit.metric));
         blueprint.counts_losses = options.counts_losses || limits(Metric::counts_losses);
         blueprint.tells_story = options.story || limits(|metric| matches!(metric, Metric::OfFamily(_)));
+        blueprint.nemesis.clone_from(&options.nemesis);
         if self.protocol().kind().streams_trace {
             blueprint.line_sink = options.line_sink.take();
         }

@@ -118,7 +118,7 @@ pub(super) fn overrides_of_user(candidates: &[Candidate]) -> Option<&[String]> {
 /// How a hunt for servers uses its candidates.
 #[derive(Clone, Copy, Debug)]
 pub struct ForServers {
-    /// The index of the candidate that has only the actions. Short runs add their faults to it.
+    /// The index of the candidate that has only the actions. The nemesis adds its faults to it.
     pub(super) short: usize,
     /// That of the one with the faults of the scenario.
     pub(super) own: Option<usize>,
@@ -137,5 +137,13 @@ impl ForServers {
         let roles = ForServers { short: candidates.len(), own: index_of(OWN), has_failpoints };
         candidates.push(Candidate { plan: SHORT.to_owned(), swarm: entry.swarm(calm.declared().clone()).ok()? });
         Some(roles)
+    }
+
+    /// Returns the candidates of a hunt near a stored failure: its own scenario, and the runs that add faults to
+    /// `calm`.
+    pub(crate) fn around(stored: Swarm, entry: &Entry, calm: Swarm) -> Option<(Vec<Candidate>, ForServers)> {
+        let calm = candidates(entry, calm).ok()?.into_iter().find(|candidate| candidate.plan == CALM)?;
+        let all = vec![Candidate { plan: OWN.to_owned(), swarm: stored }, Candidate { plan: SHORT.to_owned(), ..calm }];
+        Some((all, ForServers { short: 1, own: Some(0), has_failpoints: true }))
     }
 }

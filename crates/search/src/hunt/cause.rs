@@ -18,19 +18,22 @@ const OF_LOST_WRITES: [&str; 8] = [
     "eventual-counter",
 ];
 
-/// Returns whether two failures can be one lost write.
-pub(super) fn are_losses(one: &Reason, other: &Reason) -> bool {
-    [one, other].iter().all(|reason| OF_LOST_WRITES.contains(&reason.check.as_str()))
+/// Returns whether failures of two checks can be one lost write.
+pub(super) fn are_losses(one: &str, other: &str) -> bool {
+    OF_LOST_WRITES.contains(&one) && OF_LOST_WRITES.contains(&other)
 }
 
 /// What a failure of servers needs, as far as a hunt can tell without shrinking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
-    /// The harshest fault of its run, unless kills can replace its power failures.
+    /// The harshest fault that it needs.
     pub(super) fault: Severity,
     /// The function or the file of its failpoint, if the same fault at another place has passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) site: Option<String>,
+    /// The files whose unsynced changes it must lose, with `*` for the parts of their names that vary.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) files: Vec<String>,
     /// Whether several nodes, and all that there are, restart at once. A team may accept a loss that needs that.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) restarts_all: bool,
@@ -66,8 +69,14 @@ impl Severity {
 
 impl Cause {
     /// Returns whether a bug with this cause could have made the other failure too.
-    fn explains(&self, other: &Cause) -> bool {
-        self.site == other.site && self.fault <= other.fault && self.restarts_all <= other.restarts_all
+    pub(super) fn explains(&self, other: &Cause) -> bool {
+        // A power failure at many places loses the same file. An error is a bug of the code that has got it.
+        let is_same_bug = match self.files.is_empty() {
+            true => self.site == other.site,
+            false if self.fault == Severity::DiskError && self.site != other.site => false,
+            false => self.files.iter().any(|file| other.files.contains(file)),
+        };
+        is_same_bug && self.fault <= other.fault && self.restarts_all <= other.restarts_all
     }
 }
 
@@ -81,6 +90,9 @@ impl fmt::Display for Cause {
         })?;
         if self.restarts_all {
             f.write_str("; all nodes restart at once")?;
+        }
+        if !self.files.is_empty() {
+            write!(f, "; it needs the loss of `{}`", self.files.join("` and `"))?;
         }
         self.site.iter().try_for_each(|site| write!(f, "; it needs the fault at {site}"))
     }
@@ -107,7 +119,7 @@ impl FailureKind {
         // Without a restart, these checks report stale reads and the like.
         let is_same_loss = |(own, other): (&Cause, &Cause)| own.fault > Severity::Delay && own.explains(other);
         self.covers(other)
-            || are_losses(&self.reason, &other.reason)
+            || are_losses(&self.reason.check, &other.reason.check)
                 && self.cause.as_ref().zip(other.cause.as_ref()).is_some_and(is_same_loss)
     }
 
@@ -134,7 +146,7 @@ mod tests {
     fn a_failure_points_to_a_later_one_with_a_milder_fault_or_to_an_earlier_one_with_its_cause() {
         let kind = |(check, fault, site): (&str, _, Option<&str>)| FailureKind {
             reason: Reason { check: check.to_owned(), form: String::new() },
-            cause: Some(Cause { fault, site: site.map(str::to_owned), restarts_all: false }),
+            cause: Some(Cause { fault, site: site.map(str::to_owned), files: Vec::new(), restarts_all: false }),
         };
         let all = [
             ("a", Severity::PowerFailure, None),
@@ -152,7 +164,7 @@ mod tests {
     fn a_known_loss_accounts_for_other_checks_but_for_no_milder_fault() {
         let kind = |check: &str, fault, restarts_all| FailureKind {
             reason: Reason { check: check.to_owned(), form: String::new() },
-            cause: Some(Cause { fault, site: None, restarts_all }),
+            cause: Some(Cause { fault, site: None, files: Vec::new(), restarts_all }),
         };
         let on_all = kind("writes-survive", Severity::PowerFailure, true);
         let on_one = kind("linearizable", Severity::PowerFailure, false);

@@ -1,7 +1,7 @@
 //! One run of a hunt, and what the hunt keeps of it. Files of results store both as JSON, so their keys are fixed.
 
 use super::candidates::{CALM, OWN, overrides_of_user};
-use super::servers::{Coverage, Mutation};
+use super::servers::{Coverage, Mutation, Order};
 use super::{Candidate, FailureKind, opening, walks};
 use crate::repeat::Repeat;
 use crate::shrink::Reason;
@@ -20,7 +20,7 @@ use splitbrain_scenario::{Finished, Runnable, Twice};
 pub(super) type Failure = (Reason, String);
 
 /// A run: the scenario that a plan draws from a seed, and the times from which it draws everything anew.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Job {
     /// The index of the plan. A file has its name instead.
     #[serde(skip)]
@@ -30,6 +30,9 @@ pub(super) struct Job {
     pub redraw: Vec<Redraw>,
     #[serde(default, skip_serializing_if = "Option::is_none", rename = "edit")]
     pub mutation: Option<Mutation>,
+    /// What a nemesis does in it. Its result has the faults instead.
+    #[serde(skip)]
+    pub order: Option<Order>,
     /// The checks that it leaves out, because they have failed often and would end the run before others can.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub except: Vec<String>,
@@ -150,17 +153,10 @@ impl Job {
         self.record(&candidates[self.plan].plan, &*drawn, failure_of(&*drawn, &finished), finished.summary)
     }
 
-    /// Returns [`Mutation::prefix`], which only a branch has.
-    pub fn prefix(&self) -> Option<Nanos> {
-        self.mutation.as_ref()?.prefix
-    }
-
     /// Returns what a hunt keeps of the run.
     pub fn record(&self, plan: &str, drawn: &dyn Runnable, found: Option<Failure>, run: Summary) -> Record<RunResult> {
-        let (failure, evidence) = found.map(|(Reason { check, form }, evidence)| (check, (form, evidence))).unzip();
-
-        let mut before = 0;
-        let result = RunResult {
+        let (mut before, mut failure) = (0, None);
+        let mut result = RunResult {
             plan: plan.to_owned(),
             job: self.clone(),
             covered: run.covered.situations().map(|next| next - std::mem::replace(&mut before, next)).collect(),
@@ -169,13 +165,14 @@ impl Job {
             undecided: if let Ending::Undecided(why) = run.ending { Some(why) } else { None },
             sometimes: run.sometimes,
             bugs: run.bugs.into_iter().map(|bug| (bug.bug, bug.acted > 0)).collect(),
-            evidence,
+            evidence: None,
             coverage: None,
             steps: run.steps,
             has_served: run.clients.proving.is_some_and(|done| done > 0),
             usage: usage_of(drawn),
             explored: None,
         };
+        result.set_failure(&mut failure, found);
         Record { digest: run.digest, failure, result }
     }
 }
@@ -199,6 +196,11 @@ pub(super) fn failure_of(drawn: &dyn Runnable, finished: &Finished) -> Option<Fa
 }
 
 impl RunResult {
+    /// `check` is that of its record.
+    pub fn set_failure(&mut self, check: &mut Option<String>, found: Option<Failure>) {
+        (*check, self.evidence) = found.map(|(Reason { check, form }, evidence)| (check, (form, evidence))).unzip();
+    }
+
     pub fn situations(&self) -> impl Iterator<Item = usize> {
         self.covered.iter().scan(0, |situation, distance| {
             *situation += distance;

@@ -3,7 +3,7 @@
 use super::candidates::{ForServers, swarms};
 use super::plans::Plans;
 use super::rounds::{Rounds, Stop};
-use super::servers::Servers;
+use super::servers::{Aim, Servers};
 use super::strategy::Strategy;
 use super::{Candidate, Covered, Found, Hunt};
 use rayon::prelude::*;
@@ -19,6 +19,8 @@ pub struct Search<'a> {
     pub servers: Option<ForServers>,
     /// The hunts that this one continues.
     pub earlier: Option<&'a Covered>,
+    /// The stored failure near which a hunt for servers tries its pairs first.
+    pub aim: Option<&'a Aim>,
     /// When the hunt ends early.
     pub stop: Stop<'a>,
 }
@@ -32,7 +34,7 @@ impl Search<'_> {
         progress: &mut dyn FnMut(&Hunt<'static>),
     ) -> Hunt<'static> {
         let Some(roles) = self.servers else { return self.run_plans(seeds, journal, progress) };
-        let mut strategy = Servers::new(self.candidates, roles, journal.shard(), self.earlier);
+        let mut strategy = Servers::new(self, roles, journal.shard());
         let hunt = Rounds::new(&mut strategy, self.stop).run(seeds, None, journal, progress);
         self.conclude(hunt, &strategy, is_whole(journal))
     }
@@ -60,11 +62,11 @@ impl Search<'_> {
     /// Combines the recorded runs of all shards into one hunt.
     pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
         let mut strategy: Box<dyn Strategy> = match self.servers {
-            Some(roles) => Box::new(Servers::new(self.candidates, roles, Shard::WHOLE, self.earlier)),
+            Some(roles) => Box::new(Servers::new(self, roles, Shard::WHOLE)),
             None => Box::new(Plans::new(self.candidates, 0)),
         };
         let mut hunt = Rounds::new(&mut *strategy, self.stop).merge(journal);
-        // The results of earlier releases do not say what their branches have tried.
+        // The results of earlier releases do not say what their runs have tried.
         hunt.places.iter_mut().for_each(|places| _ = places.pairs_tried.take_if(|tried| *tried == 0));
         self.conclude(hunt, &*strategy, true)
     }
@@ -80,7 +82,7 @@ impl Search<'_> {
         strategy.conclude(&mut hunt);
 
         let is_known = |found: &Found| self.stop.known.iter().any(|known| known.accounts_for(&found.kind()));
-        if is_whole && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
+        if is_whole && self.aim.is_none() && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
             let swarms = swarms(self.candidates);
             hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
             // Every run of a script uses its `start`, but the shards of earlier releases do not say so.

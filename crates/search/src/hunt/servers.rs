@@ -1,237 +1,203 @@
 //! The strategy for real servers, where each run takes seconds.
 //!
-//! It begins with short runs of a few faults. The coverage of a run is the set of *places*, or call sites, that its
-//! servers have reached. Many later runs are *branches*: they repeat a run of the corpus up to a place, and let a
-//! failpoint strike there. The long runs of the named plans get a small share.
+//! A run is expensive and a strike is cheap, so a run has many. Its *nemesis* has a list of the untried *pairs* of a
+//! call site, or *place*, and a fault. It strikes whichever the servers reach next, and waits until they serve again.
+//! Episodes of general faults lead to the rare places. A few runs have the faults of a plan besides.
 //!
 //! | module | content |
 //! |---|---|
-//! | `shares` | the kind of the next run |
-//! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
-//! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
-//! | `earlier` | what one hunt hands on to the next |
+//! | `cluster`, `faults`, `steps` | the times; the faults to try at a place; the episodes |
+//! | `corpus`, `earlier`, `near` | the places and their tries; those of earlier hunts; those around a stored failure |
+//! | `orders` | what each run is to do |
+//! | `list`, `turn`, `watch`, `nemesis` | the order of the pairs; one disturbance; what a run has done; all its turns |
+//! | `execution`, `mutation`, `coverage` | one run; its faults as overrides; what is kept of its calls |
 //! | `names` | the places that differ only in a generated name |
-//! | `faults`, `pairs`, `branch` | the faults to try at a place; their tries so far; the run that tries one |
-//! | `execution` | one run, and those that check its result |
-//! | `crash_states`, `alarms` | restarts of single nodes, as a filter; the runs that confirm their failures |
-//! | `control` | the cause of a failure |
+//! | `crash_states` | restarts of single nodes, as a filter |
+//! | `blame` | the guilty strikes of a failure, and its cause |
 
-mod alarms;
-mod branch;
-mod calls;
+mod blame;
 mod cluster;
-mod control;
 mod corpus;
 mod coverage;
 mod crash_states;
 mod earlier;
 mod execution;
 mod faults;
+mod list;
 mod mutation;
 mod names;
-mod pairs;
-mod shares;
+mod near;
+mod nemesis;
+mod orders;
 mod steps;
+mod turn;
+mod watch;
 
-use super::cause::{Cause, Severity};
+use super::cause::{Cause, FailureKind, Severity, are_losses};
 use super::job::{Job, RunResult};
-use super::strategy::{Strategy, pick};
-use super::{Candidate, Covered, ForServers, Found, Hunt};
-use alarms::Alarms;
+use super::strategy::Strategy;
+use super::{Candidate, Covered, ForServers, Found, Hunt, Search};
 use cluster::Cluster;
-use corpus::{Corpus, CoverageEntry};
+use corpus::{Corpus, Stake};
+use list::Share;
 use serde_json::json;
-use shares::{Episodes, Shares, Turn};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::places::PlaceId;
-use splitbrain_core::node::{Nanos, SortedMap, SortedSet, Stream};
+use splitbrain_core::node::{Nanos, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_results::{Record, Shard};
 use splitbrain_scenario::Runnable;
 use std::collections::VecDeque;
-use std::sync::{Mutex, OnceLock, PoisonError};
-use steps::{Form, REORDERING, Step};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use steps::Step;
 
-pub(crate) use calls::Calls;
 pub(super) use coverage::Coverage;
-pub(crate) use coverage::Name;
 pub(super) use earlier::CoveredByServers;
 pub use earlier::Totals;
 pub(super) use mutation::Mutation;
+pub use near::{Focus, Nearby, Sighting};
+pub(super) use orders::Order;
 
 /// The unit of all times that the hunt draws, so that commands and files stay readable.
-pub(crate) const MILLISECOND: Nanos = Nanos::from_millis(1);
+const MILLISECOND: Nanos = Nanos::from_millis(1);
 
-/// Early results change the most, and later rounds can keep more threads busy. So rounds begin with this many runs,
-/// and grow by as many after every [`ROUND_GROWS_EVERY`] runs.
-const ROUND_STEP: usize = 2;
-const ROUND_GROWS_EVERY: usize = 8;
-const ROUND_MAX: usize = 64;
+/// The runs of a round do not see each other's strikes. So a round has one run for so many earlier ones.
+const RUNS_PER_RUN_OF_ROUND: usize = 4;
+const ROUND_MIN: usize = 2;
+const ROUND_MAX: usize = 32;
 
 /// Threads idle at the end of a batch, so each thread after the first makes it longer by this many runs.
-const BATCH_PER_THREAD: usize = 7;
+const BATCH_PER_THREAD: usize = 3;
 
 /// A failure hides others if it ends one of this many runs, and at least [`FREQUENT_MIN`].
 const FREQUENT_ONE_IN: u64 = 16;
-const FREQUENT_MIN: u64 = 3;
+const FREQUENT_MIN: u64 = 2;
 /// Most runs then avoid it, but one of this many does not.
 const KEPT_ONE_IN: u64 = 4;
 
-/// An episode that has led to a rare place may grow to this many steps.
-const STEPS_MAX: usize = 4;
-
 /// A failure of the first start loses no data, but would end the hunt. So its places wait until all others have had
 /// their faults, or for this many runs of all hunts.
-const RUNS_BEFORE_FIRST_START: u64 = 100;
+const RUNS_BEFORE_FIRST_START: u64 = 30;
 
-/// Servers with a set-up start in the same way for this many runs, so that a snapshot can replace their start.
-const RUNS_PER_BOOT: usize = 16;
+/// An aimed hunt ends once each near pair has had this many tries, and it has done the least work. A wrong fix can
+/// leave a window that few strikes hit.
+const TRIES_OF_AIM: u16 = 3;
+const WORK_OF_AIM_MIN: u64 = 1_800_000;
+/// After this much work, one try is enough, and so are fewer seeds than usual.
+const WORK_OF_AIM_MAX: u64 = 2_800_000;
+/// It gives up after so many seeds, if some pairs have got no try.
+const SEEDS_OF_AIM_MAX: u64 = 200;
+/// A failure of another check ends it only after so many, because the stored one may be there too.
+const SEEDS_AFTER_OTHER_FAILURE: u64 = 8;
 
-/// The first runs of a hunt, which give the branches something to choose from.
-const OPENING: [Turn; 6] = [Turn::Own, Turn::Short, Turn::Short, Turn::Short, Turn::Short, Turn::Short];
+/// The stored failure at which a hunt is aimed.
+pub struct Aim {
+    /// The places around it.
+    pub focus: Arc<Focus>,
+    /// The check that has failed.
+    pub check: String,
+    /// Whether the user has chosen the number of seeds, so that all of them run.
+    pub has_fixed_seeds: bool,
+}
+
+impl Aim {
+    /// Returns whether a failure can be the stored one.
+    pub(crate) fn is_shown_by(&self, found: &Found) -> bool {
+        found.reason.check == self.check || are_losses(&found.reason.check, &self.check)
+    }
+}
 
 pub(super) struct Servers<'a> {
     candidates: &'a [Candidate],
     roles: ForServers,
+    aim: Option<&'a Aim>,
+    known_failures: &'a [FailureKind],
     cluster: Cluster,
+    shard: Shard,
     /// The plans that mean something for this cluster, with the next one first.
     plans: VecDeque<usize>,
-    episodes: Episodes<Vec<Step>>,
-    /// The basic episodes that no result has had yet.
+    /// The basic episodes that no result has had yet, and those of them that no run has got.
     untried: Vec<Vec<Step>>,
+    waiting: VecDeque<Vec<Step>>,
     corpus: Corpus,
     /// The corpus at the beginning of this round. What a run does must not depend on the batches.
-    known: SortedMap<PlaceId, CoverageEntry>,
-    shares: Shares,
-    /// The kinds of the runs whose results are due.
-    turns: VecDeque<Turn>,
-    alarms: Alarms,
+    known: Corpus,
     /// Chance decides which run learns one of these, so no result has them.
     cold_starts: Mutex<SortedSet<String>>,
     /// The first seed whose run from a snapshot has differed from two cold ones. All later runs start cold.
     changed_by_snapshot: OnceLock<u64>,
-    is_first_shard: bool,
+    /// The failures that this hunt had at the beginning of this round, and the files of all losses known by then.
+    found: Vec<FailureKind>,
+    known_files: Vec<String>,
     runs: usize,
     runs_of_earlier_hunts: u64,
+    work: u64,
     /// The first seed of the runs that now share a start.
     boot_seed: u64,
-    /// The latest seed that keeps the workload. The user has fitted that to the servers, so first tries use it.
+    /// The latest seed that keeps the clients and the network of the scenario.
     ordinary_seed: Option<u64>,
 }
 
 impl<'a> Servers<'a> {
-    pub fn new(candidates: &'a [Candidate], roles: ForServers, shard: Shard, earlier: Option<&Covered>) -> Self {
-        let cluster = Cluster::of(candidates, roles.short);
+    pub fn new(&Search { candidates, earlier, aim, stop, .. }: &Search<'a>, roles: ForServers, shard: Shard) -> Self {
+        let cluster = Cluster::of(&candidates[roles.short].swarm);
         let Covered { seeds, servers: earlier, .. } = earlier.cloned().unwrap_or_default();
 
-        // A shard gets to few plans, so each begins with another one.
-        let mut plans = useful_plans(candidates, roles);
-        plans
-            .make_contiguous()
-            .compact_sort_by_key(|plan| (earlier.plans.get(&candidates[*plan].plan).copied(), *plan));
+        // A shard gets to few plans and episodes, so each begins with other ones.
+        let mut plans = if aim.is_some() { VecDeque::new() } else { useful_plans(candidates, roles) };
+        let seeds_of = |plan: &usize| (earlier.plans.get(&candidates[*plan].plan).copied(), *plan);
+        plans.make_contiguous().compact_sort_by_key(seeds_of);
         plans.rotate_left((shard.number as usize - 1) % plans.len().max(1));
 
-        let (tried, mut untried): (Vec<_>, Vec<_>) =
-            cluster.first_episodes().into_iter().partition(|steps| earlier.episodes.contains(steps));
-        // Once all have had a run, each hunt goes on with another one.
-        let turns = tried.len() + if untried.is_empty() { (seeds % (2 * tried.len() as u64)) as usize } else { 0 };
-        let episodes = Episodes::new([&tried[..], &untried].concat(), turns);
-        untried.retain(|steps| !steps.is_empty());
+        let mut untried = cluster.first_episodes();
+        untried.retain(|steps| !earlier.episodes.contains(steps));
+        let mut waiting = VecDeque::from(untried.clone());
+        waiting.rotate_left(untried.len() * (shard.number as usize - 1) / shard.count as usize);
 
         Servers {
             candidates,
             roles,
+            aim,
+            known_failures: stop.known,
             cluster,
+            shard,
             plans,
             untried,
-            episodes,
-            corpus: Corpus::continuing(&earlier.places, shard),
-            known: SortedMap::new(),
-            shares: Shares::default(),
-            turns: VecDeque::new(),
-            alarms: Alarms::default(),
+            waiting,
+            corpus: Corpus::continuing(&earlier.places),
+            known: Corpus::default(),
             cold_starts: Mutex::default(),
             changed_by_snapshot: OnceLock::new(),
-            is_first_shard: shard.number == 1,
+            found: Vec::new(),
+            known_files: Vec::new(),
             runs: 0,
             runs_of_earlier_hunts: seeds,
+            work: 0,
             boot_seed: 0,
             ordinary_seed: None,
         }
     }
 
-    /// `cluster` may be spared some faults.
-    fn next(&mut self, seed: u64, cluster: &Cluster, draws: &mut Stream) -> (Turn, Job) {
-        if self.runs.is_multiple_of(RUNS_PER_BOOT) {
-            self.boot_seed = seed;
-        }
-        if self.candidates[cluster.short].swarm.is_ordinary(seed) {
-            self.ordinary_seed = Some(seed);
-        }
-        self.runs += 1;
-
-        if self.runs == 1 && self.is_first_shard {
-            return (Turn::Own, Job::as_written(self.candidates, seed));
-        }
-        if let Some(job) = self.alarms.next_confirmation() {
-            return (Turn::Branch, job);
-        }
-
-        let ForServers { own, has_failpoints, .. } = self.roles;
-        let is_possible = |turn| match turn {
-            Turn::Own => own.is_some(),
-            Turn::Branch | Turn::Again => has_failpoints,
-            Turn::Reordering => cluster.nodes > 1,
-            Turn::Short | Turn::Plan => true,
-        };
-        let turn = OPENING.get(self.runs - 1).copied().unwrap_or_else(|| self.shares.next(is_possible));
-        let job = match turn {
-            Turn::Short => None,
-            Turn::Reordering => Some(short_run(seed, vec![REORDERING], Form::Varied, cluster, draws)),
-            Turn::Own => own.map(|plan| Job::new(plan, seed)),
-            Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
-            Turn::Branch => self.corpus.next_target(cluster, draws).map(|it| branch::at(&it, cluster, draws)),
-            Turn::Again => self.corpus.rare_episode(draws).map(|mut steps| {
-                if steps.len() < STEPS_MAX && pick(&[true, false], draws) {
-                    steps.push(cluster.random_step(draws));
-                }
-                short_run(seed, steps, Form::Varied, cluster, draws)
-            }),
-        };
-
-        // A turn that has nothing to try goes to a short run too.
-        let mut job = job.unwrap_or_else(|| {
-            let steps = self.episodes.next_basic().unwrap_or_else(|| cluster.random_episode(draws));
-            match self.untried.contains(&steps) {
-                true => short_run(self.ordinary_seed.unwrap_or(seed), steps, Form::Plain, cluster, draws),
-                false => short_run(seed, steps, Form::Varied, cluster, draws),
-            }
-        });
-        // A branch keeps the start of its parent.
-        if cluster.shares_boots && job.prefix().is_none() {
-            job.boot_seed = Some(self.boot_seed);
-        }
-        (turn, job)
-    }
-
-    fn next_plan(&mut self) -> Option<usize> {
-        let plan = self.plans.pop_front()?;
-        self.plans.push_back(plan);
-        Some(plan)
-    }
-
     fn update_figures(&self, hunt: &mut Hunt<'static>) {
         hunt.places = self.roles.has_failpoints.then(|| self.corpus.count(&self.cluster));
+        hunt.nearby =
+            self.aim.map(|aim| aim.focus.assess(&self.corpus, &self.cluster, hunt.nearby.take().unwrap_or_default()));
         hunt.untried_episodes = self.untried.len();
     }
-}
 
-fn short_run(seed: u64, steps: Vec<Step>, form: Form, cluster: &Cluster, draws: &mut Stream) -> Job {
-    Job { mutation: Some(cluster.short_run(steps, form, draws)), ..Job::new(cluster.short, seed) }
+    /// Returns whether an aimed hunt has done enough. If the code of the bug does not run, more would not help.
+    fn has_reached_aim(&self, hunt: &Hunt) -> bool {
+        let Some((aim, nearby)) = self.aim.zip(hunt.nearby.as_ref()) else { return false };
+        let has_tried = nearby.rounds >= if self.work >= WORK_OF_AIM_MAX { 1 } else { TRIES_OF_AIM };
+        let is_done = has_tried && nearby.is_long_enough && self.work >= WORK_OF_AIM_MIN;
+        let is_new = |found: &&Found| !self.known_failures.iter().any(|known| known.accounts_for(&found.kind()));
+        let is_answer = |found: &Found| aim.is_shown_by(found) || hunt.count >= SEEDS_AFTER_OTHER_FAILURE;
+        hunt.found.iter().filter(is_new).any(is_answer)
+            || !aim.has_fixed_seeds && (is_done || hunt.count >= SEEDS_OF_AIM_MAX)
+    }
 }
 
 impl Strategy for Servers<'_> {
-    /// Tracks no features. Those of servers are faults, which the short runs have anyway.
+    /// Tracks no features. Those of servers are faults, which the turns have anyway.
     fn begin(&self) -> Hunt<'static> {
         let ForServers { short, own, .. } = self.roles;
         let is_skipped = |plan: &usize| *plan != short && Some(*plan) != own && !self.plans.contains(plan);
@@ -247,7 +213,7 @@ impl Strategy for Servers<'_> {
     }
 
     fn round_size(&self) -> usize {
-        (self.runs / ROUND_GROWS_EVERY * ROUND_STEP).clamp(ROUND_STEP, ROUND_MAX)
+        (self.runs / RUNS_PER_RUN_OF_ROUND).clamp(ROUND_MIN, ROUND_MAX)
     }
 
     fn batch_size(&self) -> usize {
@@ -255,28 +221,38 @@ impl Strategy for Servers<'_> {
     }
 
     fn choose(&mut self, _: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
-        self.known = self.corpus.coverage_entries();
-        self.cluster.spares_first_start = self.runs_of_earlier_hunts.saturating_add(self.runs as u64)
-            < RUNS_BEFORE_FIRST_START
-            && (self.runs < OPENING.len() || self.corpus.has_untried_pairs_with_data(&self.cluster));
+        if self.has_reached_aim(hunt) {
+            return Vec::new();
+        }
+        self.known = self.corpus.clone();
+        let is_early = self.runs_of_earlier_hunts.saturating_add(self.runs as u64) < RUNS_BEFORE_FIRST_START;
+        self.cluster.spares_first_start = is_early
+            && (self.runs == 0 || self.corpus.has_untried_pairs(Stake::Data, &self.cluster))
+            && self.aim.is_none_or(|aim| !aim.focus.is_in_first_start());
 
-        // Runs without power failures still show the other bugs of a check. The other causes cannot be avoided.
-        let needs_power = |found: &&Found| matches!(found.cause, Some(Cause { fault: Severity::PowerFailure, .. }));
+        // A run that saves the file of a known loss still shows all other bugs. Without a file, runs must do without
+        // power failures, or else without the check.
+        self.found = hunt.found.iter().map(Found::kind).collect();
+        let causes = self.found.iter().chain(self.known_failures).flat_map(|it| &it.cause);
+        self.known_files = SortedSet::from_iter(causes.flat_map(|it| it.files.clone())).into_iter().collect();
+        let needs_power =
+            |found: &&Found| matches!(found.cause, Some(Cause { fault: Severity::PowerFailure, site: None, .. }));
         let (avoidable, others): (Vec<&Found>, Vec<&Found>) = frequent_failures(hunt).partition(needs_power);
         let mut checks = Vec::from_iter(others.into_iter().map(|found| found.reason.check.clone()));
         checks.dedup();
 
         let mut jobs = Vec::new();
-        for seed in seeds {
-            let avoids = draws.below(KEPT_ONE_IN) != 0;
-            let is_durable = self.cluster.is_durable && (avoidable.is_empty() || !avoids);
-            let (turn, mut job) = self.next(*seed, &Cluster { is_durable, ..self.cluster.clone() }, draws);
+        for (seed, index) in seeds.iter().zip(0..) {
+            let avoids = draws.below(KEPT_ONE_IN) != 0 || self.aim.is_some();
+            let is_durable = self.cluster.is_durable && (avoidable.is_empty() || !avoids || self.aim.is_some());
+            let (shards, runs) = (u64::from(self.shard.count), seeds.len() as u64);
+            let share = Share { index: index * shards + u64::from(self.shard.number - 1), count: runs * shards };
 
-            // A branch needs the exceptions of its parent to get as far.
-            if avoids && job.except.is_empty() {
-                job.except.clone_from(&checks);
+            let mut job = self.next(*seed, Cluster { is_durable, ..self.cluster.clone() }, share, draws);
+            if let Some(mutation) = job.mutation.as_mut().filter(|_| avoids) {
+                mutation.safe_files.clone_from(&self.known_files);
+                job.except.extend(checks.iter().filter(|_| self.aim.is_none()).cloned());
             }
-            self.turns.push_back(turn);
             jobs.push(job);
         }
         jobs
@@ -305,15 +281,19 @@ impl Strategy for Servers<'_> {
 
     fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt<'static>) {
         // The results of older versions have no coverage.
-        let RunResult { job, coverage: Some(coverage), undecided, .. } = &record.result else { return };
-        let has_passed = record.failure.is_none() && undecided.is_none();
-
-        // The user's pauses between test commands can be far longer than those of other workloads.
-        if !self.cluster.runs_commands || self.candidates[job.plan].swarm.is_ordinary(job.seed) || job.is_plain {
-            self.cluster.start_up = self.cluster.start_up.into_iter().chain(coverage.first_answer).min();
+        let RunResult { job, coverage: Some(coverage), .. } = &record.result else { return };
+        self.untried.retain(|steps| !coverage.episodes.contains(steps));
+        self.work += coverage.work;
+        self.corpus.add(coverage);
+        if let Some(pair) = job.mutation.as_ref().and_then(|mutation| mutation.aim) {
+            self.corpus.end_try(pair, !coverage.has_missed);
         }
-        self.untried.retain(|steps| job.mutation.as_ref().is_none_or(|mutation| mutation.steps != *steps));
-        let has_new_place = self.corpus.add(job, coverage, has_passed);
+        if let Some(nearby) = &mut hunt.nearby {
+            let least = self.candidates[0].swarm.plain().kind().replay.seeds_min;
+            nearby.is_long_enough = hunt.count + 1 >= least || self.work >= WORK_OF_AIM_MAX;
+            nearby.has_judged |= coverage.has_judged_aim;
+            nearby.struck.extend(coverage.struck.iter().filter(|_| job.is_plain));
+        }
         self.update_figures(hunt);
 
         // Not every scenario allows the exception.
@@ -322,14 +302,6 @@ impl Strategy for Servers<'_> {
                 hunt.skipped_checks.push(check.clone());
             }
         }
-
-        // A merge has chosen no runs.
-        if let Some(turn) = self.turns.pop_front() {
-            let has_new_pair = turn == Turn::Branch && self.corpus.has_untried_pairs(&self.cluster);
-            self.shares.learn(turn, has_new_place, has_new_pair);
-        }
-
-        self.alarms.learn(job, coverage);
     }
 
     fn conclude(&self, hunt: &mut Hunt<'static>) {
@@ -348,12 +320,19 @@ impl Strategy for Servers<'_> {
     }
 }
 
-/// Returns the failures that end so many runs that others may stay hidden. One that needs its place hides nothing.
+/// Returns the failures that end so many runs that others may stay hidden. A loss that needs its place or a file
+/// hides nothing, and its check must stay: most bugs show as losses.
 fn frequent_failures<'h>(hunt: &'h Hunt) -> impl Iterator<Item = &'h Found<'h>> {
     let least = (hunt.count / FREQUENT_ONE_IN).max(FREQUENT_MIN);
-    let is_anywhere = |found: &&Found| found.cause.as_ref().is_none_or(|cause| cause.site.is_none());
-    let is_frequent = move |found: &&Found| found.by_plan.iter().sum::<u64>() >= least && found.reason.lets_run_go_on();
-    hunt.found.iter().filter(is_anywhere).filter(is_frequent)
+    let may_hide = |found: &&Found| {
+        let is_anywhere = found.cause.as_ref().is_none_or(|cause| cause.site.is_none() && cause.files.is_empty());
+        found.reason.lets_run_go_on() && (is_anywhere || !are_losses(&found.reason.check, &found.reason.check))
+    };
+    let runs = move |own: &Found| -> u64 {
+        let alike = hunt.found.iter().filter(may_hide).filter(|found| found.reason == own.reason);
+        alike.flat_map(|found| &found.by_plan).sum()
+    };
+    hunt.found.iter().filter(may_hide).filter(move |found| runs(found) >= least)
 }
 
 /// Leaves out the plans that have no fault for this cluster, or the same faults as another one.
@@ -379,6 +358,11 @@ fn useful_plans(candidates: &[Candidate], roles: ForServers) -> VecDeque<usize> 
 }
 
 /// Rounds a time down to whole milliseconds.
-pub(crate) fn in_millis(time: Nanos) -> Nanos {
+fn in_millis(time: Nanos) -> Nanos {
     MILLISECOND * (time.0 / MILLISECOND.0)
+}
+
+/// Returns the first whole millisecond after a time.
+fn next_milli(time: Nanos) -> Nanos {
+    in_millis(time) + MILLISECOND
 }

@@ -3,11 +3,11 @@
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// A fix is declared if its chance of being wrong is at most this.
-pub const CHANCE_MAX: PerMillion = PerMillion(10_000);
+/// A result counts as certain if chance explains it at most this often.
+const CHANCE_MAX: PerMillion = PerMillion(10_000);
 
 /// A wrong fix often narrows the window of its bug. So the runs must also exclude a rate this many times lower.
-pub const NARROWING: u64 = 4;
+const NARROWING: u64 = 4;
 
 /// A failure has become far more frequent if its odds have grown by this factor.
 const ODDS_FACTOR: u128 = 4;
@@ -18,18 +18,11 @@ const ONE: u128 = 1 << 40;
 
 /// A probability, rounded up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct PerMillion(pub u32);
+pub(super) struct PerMillion(pub u32);
 
 impl PerMillion {
     fn of(part: u128, whole: u128) -> Self {
         PerMillion(part.saturating_mul(MILLION).div_ceil(whole).clamp(1, MILLION) as u32)
-    }
-}
-
-impl fmt::Display for PerMillion {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let hundredths = self.0.div_ceil(100);
-        write!(f, "{}.{:02} %", hundredths / 100, hundredths % 100)
     }
 }
 
@@ -120,7 +113,7 @@ pub enum Hypothesis {
 
 impl Hypothesis {
     /// Returns the chance that so many seeds pass although it holds.
-    pub fn chance_after(self, seeds: u64) -> PerMillion {
+    pub(super) fn chance_after(self, seeds: u64) -> PerMillion {
         match self {
             Hypothesis::Measured(control) => control.chance_against(Rate::of(0, seeds / NARROWING)),
             Hypothesis::Assumed(one_in) => {

@@ -2,6 +2,7 @@
 
 use super::placeholders::RESERVED;
 use super::{Config, Invalid, Plan, Prefix, Workload};
+use splitbrain_core::node::places::check_pattern;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_families::store::OPERATIONS;
@@ -16,6 +17,9 @@ impl Config {
         require_positive("recovery", self.recovery.0)?;
         check_machine(self.processors, self.patience, self.sector, self.write_back)?;
         self.host.check()?;
+        if let Some(why) = self.safe_files.iter().find_map(|pattern| check_pattern(pattern).err()) {
+            require(false, "safe_files", &why)?;
+        }
 
         for name in &self.operations {
             require(OPERATIONS.contains(&name.as_str()), "operations", &unknown("operation", name, OPERATIONS))?;

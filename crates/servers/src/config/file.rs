@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos, NodeId};
 use splitbrain_families::store::OPERATIONS;
 use splitbrain_host::config::HostConfig;
-use splitbrain_host::disk::FileSystem;
+use splitbrain_host::disk::{FileSystem, Medium};
 use std::collections::BTreeMap;
 
 /// Declares a type with the keys that describe a server. Serde cannot reject unknown keys of a flattened struct.
@@ -109,6 +109,10 @@ with_server! {
         /// What a power failure can leave of data that was not synced.
         #[serde(default)]
         pub file_system: FileSystem,
+        /// Patterns for the files that lose no data in a power failure or a failed sync. A hunt sets this to get past a
+        /// loss that it knows.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub safe_files: Vec<String>,
         /// A power failure tears a write only at multiples of this number of bytes.
         #[serde(default = "number::<512>")]
         pub sector: u32,
@@ -128,7 +132,7 @@ with_server! {
         /// cannot cover a loss.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub reads_first: bool,
-        /// Like `reads_first`, but from this time on if that is before the end of the faults.
+        /// Like `reads_first`, but from this time on, and anew whenever a server stops or a fault ends.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub reads_from: Option<Nanos>,
         /// The time within which the driver answers every request by itself, if necessary with `unknown`. It is not
@@ -178,6 +182,12 @@ pub struct Restart {
     /// Additional environment variables.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub environment: BTreeMap<String, Scalar>,
+}
+
+impl Config {
+    pub(crate) fn medium(&self) -> Medium<'_> {
+        Medium { sector: self.sector as usize, survivors: &self.safe_files }
+    }
 }
 
 fn all_operations() -> Vec<String> {

@@ -23,8 +23,9 @@ pub struct Load {
     supported: Vec<String>,
 
     reads_first: bool,
-    /// The keys that have been read since the clients have begun to read first.
-    reread: Option<SortedSet<Key>>,
+    /// The keys that clients have written, and those of them that nobody has read since the last possible loss.
+    written: SortedSet<Key>,
+    unread: Option<SortedSet<Key>>,
 
     ttl: Nanos,
     /// The lock that each client believes it has.
@@ -50,7 +51,8 @@ impl Generator<Servers> for Load {
             store: store::Load::on(keys),
             supported: Vec::new(),
             reads_first: false,
-            reread: None,
+            written: SortedSet::new(),
+            unread: None,
             ttl: Nanos::ZERO,
             held: SortedMap::new(),
             commands: None,
@@ -99,6 +101,9 @@ impl Generator<Servers> for Load {
                 self.command([Prefix::Parallel, Prefix::Serial, Prefix::Anytime][kind], client, draws)
             }
         };
+        if self.reads_first && !call.reads_only() {
+            self.written.extend(keys_of(&call));
+        }
         Op { call, finally_at: None }
     }
 
@@ -106,6 +111,7 @@ impl Generator<Servers> for Load {
         match self.workload {
             Workload::Tests => Op { call: Call::Finish, finally_at: None },
             _ if self.reads_first => {
+                self.unread.get_or_insert_with(|| self.written.clone());
                 let drawn = self.draw(kind, client, draws);
                 self.read_before(&drawn.call).map_or(drawn, |call| Op { call, finally_at: None })
             }
@@ -113,9 +119,13 @@ impl Generator<Servers> for Load {
         }
     }
 
+    fn on_possible_loss(&mut self) {
+        self.unread = Some(self.written.clone());
+    }
+
     fn learn_for(&mut self, client: ClientId, op: &Op, reply: Option<&Reply>) {
-        if let Some(reread) = self.reread.as_mut().filter(|_| reply.is_some() && op.call.reads_only()) {
-            reread.extend(keys_of(&op.call));
+        if let Some(unread) = self.unread.as_mut().filter(|_| reply.is_some() && op.call.reads_only()) {
+            keys_of(&op.call).iter().for_each(|key| _ = unread.remove(key));
         }
 
         match (&op.call, reply) {
@@ -144,9 +154,9 @@ fn keys_of(call: &Call) -> Vec<Key> {
 
 impl Load {
     /// Returns the read that must come before an operation.
-    fn read_before(&mut self, call: &Call) -> Option<Call> {
-        let reread = self.reread.get_or_insert_default();
-        let key = keys_of(call).into_iter().find(|key| !reread.contains(key))?;
+    fn read_before(&self, call: &Call) -> Option<Call> {
+        let unread = self.unread.as_ref()?;
+        let key = keys_of(call).into_iter().find(|key| unread.contains(key))?;
         match self.workload {
             Workload::KeyValue if self.supported.iter().any(|name| name == "get") => {
                 Some(Call::Store(store::Op::Get(key)))

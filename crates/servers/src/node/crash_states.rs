@@ -104,7 +104,7 @@ impl Life {
             });
         }
 
-        let remains = choice.and_then(|choice| disk.chosen_remains(choice, self.node, self.config.sector as usize));
+        let remains = choice.and_then(|choice| disk.chosen_remains(choice, self.node, self.config.medium()));
         Image(Arc::new(remains.map_or(disk.files.cached, |remains| remains.tree)))
     }
 }

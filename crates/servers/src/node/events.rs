@@ -39,7 +39,7 @@ impl Node for Server {
     fn start(cx: &mut Context<Self>) -> Self {
         // One choice seeds everything, so that a schedule needs only one line for it.
         let mut random = Stream::new(cx.choose(1 << 48), Purpose::Choices, cx.id().index() as u64);
-        disk::recover(cx.config().sector as usize, &mut random, cx);
+        disk::recover(cx.config().medium(), &mut random, cx);
         disk::log_damage(cx);
 
         cx.set_timer(Timer::Start, START_DELAY);

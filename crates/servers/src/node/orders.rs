@@ -2,10 +2,9 @@
 
 use super::Server;
 use super::guests::Task;
-use super::host::{Timer, note};
+use super::host::Timer;
 use super::service::Phase;
 use crate::family::Fact;
-use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::order::{Order, StopSignal};
 use splitbrain_core::node::{Context, Nanos};
 use splitbrain_host::log::{Log, short};
@@ -65,7 +64,6 @@ impl Server {
             self.shared.borrow_mut().removed.insert(cx.id(), name);
         }
         cx.fact(Fact::Acting { action: name });
-        note(Milestone::Acts(name), cx);
         let life = self.random.next_word();
         self.start_guest(action.command, self.random.part(life), Task::Action(name), cx);
         Ok(())

@@ -120,6 +120,7 @@ impl Server {
                     disk_has_failed: !cx.stable().damaged.is_empty(),
                     ..Service::new(program, self.now(cx), is_first)
                 });
+                note(Milestone::Starts, cx);
             }
             Err(why) => cx.fact(Fact::Undecided { why: no_start(&self.monitor, cx.id(), &format!(": {why}")) }),
         }
@@ -195,7 +196,7 @@ impl Server {
             (Request::Sync { id, .. }, Some(service)) if service.program.supervisor.must_fail(*id) => Chance::ALWAYS,
             _ => cx.config().sync_failures,
         };
-        self.syncs.submit(request, failures, &mut self.random, cx);
+        self.syncs.submit(request, failures, &cx.config().safe_files, &mut self.random, cx);
     }
 
     fn read_line(&mut self, line: String, cx: &mut Context<Self>) {
@@ -233,6 +234,7 @@ impl Server {
         {
             self.service.iter_mut().for_each(|service| service.is_ready = true);
             cx.fact(Fact::Ready);
+            note(Milestone::IsReady, cx);
         }
     }
 
@@ -256,6 +258,7 @@ impl Server {
     /// Kills the server and the commands next to it. On a machine of clients, the drivers die too.
     pub(super) fn end_service(&mut self, cx: &mut Context<Self>) -> Option<Service> {
         let mut service = self.service.take()?;
+        note(Milestone::Ends, cx);
         service.guests.drain(..).for_each(|guest| guest.abandon(cx));
         self.clear_backlog(cx);
         if cx.config().is_client(cx.id()) {

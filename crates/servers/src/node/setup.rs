@@ -51,9 +51,9 @@ struct Prepared {
     inputs: Arc<Inputs>,
 }
 
-/// Drops the settings that only clients know. The runs of a hunt differ in them, but can share a set-up.
+/// Drops the settings that only clients and faults know. The runs of a hunt differ in them, but can share a set-up.
 fn without_clients(config: &Config) -> Config {
-    Config { reads_first: false, reads_from: None, ..config.clone() }
+    Config { reads_first: false, reads_from: None, safe_files: Vec::new(), ..config.clone() }
 }
 
 fn rack<'a>(cx: &Context<'a, Server>) -> &'a RefCell<Rack> {

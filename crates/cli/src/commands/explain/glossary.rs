@@ -83,8 +83,7 @@ pub(crate) const TERMS: &[Term] = &[
     ),
     term(
         &["episode"],
-        "One fault of a short run in a hunt for servers, or two that belong together, such as a stalled disk and \
-         then a power failure.",
+        "Up to three faults of a hunt that belong together, such as a stalled disk and then a power failure.",
         "docs/failpoints.md",
     ),
     term(

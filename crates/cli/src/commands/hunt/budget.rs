@@ -42,7 +42,7 @@ impl Budget {
         let (count, time) = match time {
             Some(_) => (1_000_000_000, *time),
             None if seeds.is_some() || usual_time.is_none() => (1000, None),
-            None if is_spread => (300, None),
+            None if is_spread => (100, None),
             None => (1000, usual_time),
         };
         Budget { seeds: seeds.unwrap_or(SeedRange { first, last: first.saturating_add(count - 1) }), time }

@@ -1,17 +1,18 @@
 //! Repeats scenarios and schedules, which have no control.
 
-use super::judgement::judge;
+use super::judgement::{INTERRUPTED, judge};
 use super::{Answer, Replayed};
 use crate::shared::control::Searcher;
-use crate::shared::open::{Opened, chosen_seed, load, playable};
+use crate::shared::open::{Opened, chosen_seed, playable};
 use crate::shared::output::Failure;
 use crate::shared::stored_run::Doubt;
 use rayon::prelude::*;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Finished, ScenarioFile, VerdictKind};
-use splitbrain_search::replay::{Hypothesis, Stored};
+use splitbrain_search::replay::{Hypothesis, Stored, Surroundings};
 use splitbrain_search::shrink::Reason;
 
 /// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
@@ -27,9 +28,8 @@ pub(super) fn replay_scenario(
     playable(&opened.scenario, &finished)?;
 
     if let Some(check) = file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled")) {
-        let load = &|variant: &ScenarioFile| load(opened.entry, &opened.scenario, variant);
-        let stored = Stored { ready, load, seed, check, evidence: None, struck: None, control: None };
-        return Ok(judge(searcher, &stored, &finished, seeds, None));
+        let stored = Stored { ready, seed, check, evidence: None, struck: None, control: None };
+        return Ok(judge(searcher, &stored, Surroundings { entry: opened.entry, known: &[] }, &finished, seeds, None));
     }
 
     // It names no failure, so any counts.
@@ -53,6 +53,7 @@ pub(super) fn replay_scenario(
     let failing = searcher.pool.install(|| (0..others).into_par_iter().find_map_first(news));
     Ok(failing.unwrap_or_else(|| match others {
         0 => first,
+        _ if interrupt::is_set() => Replayed { details: INTERRUPTED.to_owned(), ..Replayed::of_run(&finished, None) },
         _ => {
             let details = format!("{}; no failure in {}", first.details, count(others, "other seed"));
             Replayed { details, runs: others + 1, ..first }

@@ -47,6 +47,9 @@ pub trait Generator<F: Family> {
     fn draw_fresh(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> F::Op {
         self.draw(kind, client, draws)
     }
+    /// Learns that a fault may have lost what clients have written.
+    #[doc(hidden)]
+    fn on_possible_loss(&mut self) {}
     /// Returns the operation for the [final reads](crate::node::FinalReads) at `node`. With `None`, the default, it is
     /// drawn with [`Generator::draw_fresh`].
     fn final_read(&mut self, node: NodeId) -> Option<F::Op> {

@@ -4,6 +4,7 @@ use super::{Failpoint, Length};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::failpoints::{FailpointAction, Selector, Side};
 use splitbrain_core::node::places::CallKind;
+use splitbrain_core::node::places::check_pattern;
 
 impl Failpoint {
     pub(crate) fn selector(&self) -> Selector {
@@ -55,14 +56,4 @@ impl Failpoint {
         };
         Err((key, why.to_owned()))
     }
-}
-
-/// Rejects a pattern that no file of the data folder can match.
-pub fn check_pattern(pattern: &str) -> Result<(), String> {
-    if pattern.split('/').any(|part| ["", ".."].contains(&part)) {
-        return Err(format!(
-            "found `{pattern}`, expected a pattern for paths within the data folder, such as `wal/*.log`"
-        ));
-    }
-    Ok(())
 }

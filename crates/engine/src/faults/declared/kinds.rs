@@ -1,7 +1,6 @@
 //! The kinds of faults that a scenario can declare under `faults`: their keys, their headlines and their rules.
 
 use super::check::{WrongKey, check_interval};
-use super::failpoint::check_pattern;
 use super::macros::fault_kinds;
 use super::spread::Drawn;
 use super::{ClockChange, Fault, Inside, KindInfo, Length, RestartDisk, Shape, Target, Timing, Unsynced};
@@ -11,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use splitbrain_core::node::failpoints::{FailpointAction, Side};
 use splitbrain_core::node::order::{Harm, StopSignal};
+use splitbrain_core::node::places::check_pattern;
 use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
 use splitbrain_core::spec::pattern::Pattern;

@@ -18,7 +18,6 @@ mod timing;
 
 pub use clock::{ClockChange, Ppm, Shift, Strobe};
 pub use crash::{RestartDisk, Unsynced};
-pub use failpoint::check_pattern;
 pub(crate) use fault::wish;
 pub use fault::{Fault, KindInfo};
 pub use inside::{Count, Inside};

@@ -23,6 +23,7 @@ pub struct Draws {
     nodes: u32,
     has_leaders: bool,
     run_for: Nanos,
+    seed: u64,
     /// The key and the random stream of each fault.
     streams: Vec<(u64, Stream)>,
     /// The number of occurrences drawn so far for each fault.
@@ -50,24 +51,32 @@ pub(super) mod part {
     pub const FROM: u64 = u64::MAX - 1;
 }
 
-/// Returns the key of each fault's stream.
+fn identity(fault: &Fault) -> String {
+    match fault.name.as_deref() {
+        Some(name) => format!("name {name}"),
+        // `emitter` was called `teller` at first. The key keeps the old word, so that old runs can be repeated.
+        None => {
+            let content = serde_json::to_string(fault).expect("a fault is plain data");
+            format!("content {}", content.replace(r#""emitter""#, r#""teller""#))
+        }
+    }
+}
+
+/// Returns the key of a fault's stream. `ordinal` counts the earlier faults with its identity.
+fn key_of(identity: &str, ordinal: u64) -> u64 {
+    let mut key = Digest::default();
+    key.write(identity.as_bytes());
+    key.write_u64(ordinal);
+    key.finish() >> 2
+}
+
 fn keys(faults: &[Fault]) -> Vec<u64> {
     let mut seen: SortedMap<String, u64> = SortedMap::new();
     let key = |fault: &Fault| {
-        let identity = match fault.name.as_deref() {
-            Some(name) => format!("name {name}"),
-            // `emitter` was called `teller` at first. The key keeps the old word, so that old runs can be repeated.
-            None => {
-                let content = serde_json::to_string(fault).expect("a fault is plain data");
-                format!("content {}", content.replace(r#""emitter""#, r#""teller""#))
-            }
-        };
-        let mut key = Digest::default();
-        key.write(identity.as_bytes());
-        let ordinal = seen.entry(identity).or_default();
-        key.write_u64(*ordinal);
-        *ordinal += 1;
-        key.finish() >> 2
+        let identity = identity(fault);
+        let count = seen.entry(identity.clone()).or_default();
+        *count += 1;
+        key_of(&identity, *count - 1)
     };
     faults.iter().map(key).collect()
 }
@@ -82,7 +91,7 @@ impl Draws {
         };
         let absent = faults.iter().zip(&streams).map(absent).collect();
         let (drawn, cool_at) = (vec![0; faults.len()], vec![Nanos::ZERO; faults.len()]);
-        Draws { nodes, has_leaders, run_for, streams, drawn, cool_at, absent }
+        Draws { nodes, has_leaders, run_for, seed, streams, drawn, cool_at, absent }
     }
 
     /// Draws all occurrences that are known before the run, in chronological order. Occurrences at the same time are
@@ -113,6 +122,18 @@ impl Draws {
         planned.retain(|planned| planned.at < self.run_for);
         planned.compact_sort_by_key(|planned| planned.at);
         planned
+    }
+
+    /// Draws the only occurrence of a further fault. `equal` counts the earlier faults that are equal to it.
+    pub(crate) fn added(&mut self, fault: &Fault, equal: u64) -> Planned {
+        let key = key_of(&identity(fault), equal);
+        self.streams.push((key, Stream::new(self.seed, Purpose::Fault, key)));
+        self.drawn.push(0);
+        self.cool_at.push(Nanos::ZERO);
+        self.absent.push(false);
+
+        let at = fault.timing.at.expect("it has a time");
+        self.occurrence(self.streams.len() - 1, fault, |time| time.within(at)).expect("it leaves nothing to chance")
     }
 
     /// Returns the key of a fault's stream.

@@ -8,11 +8,16 @@ use crate::observe::summary::FaultCount;
 use crate::run::{Event, FaultEvent, Setup, TimedTransport};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId};
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::{Index, Range};
 
 pub(crate) struct Agenda<'s> {
     declared: &'s [Fault],
+    /// The room for the faults of a nemesis, which follow the declared ones.
+    added: &'s [OnceCell<Fault>],
+    /// The first of the sequence numbers that are reserved for those.
+    first_sequence: u64,
     /// The counters of each declared fault.
     counts: Vec<FaultCount>,
     draws: Draws,
@@ -43,11 +48,13 @@ impl Index<usize> for Agenda<'_> {
 }
 
 impl<'s> Agenda<'s> {
-    pub fn new(setup: &'s Setup, members: u32, has_leaders: bool) -> Self {
+    pub fn new(setup: &'s Setup, added: &'s [OnceCell<Fault>], members: u32, has_leaders: bool) -> Self {
         let mut draws = Draws::new(&setup.faults, members, has_leaders, setup.run_for, setup.seed);
         let plan = draws.ahead(&setup.faults);
         Agenda {
             declared: &setup.faults,
+            added,
+            first_sequence: 0,
             counts: counts(setup, &draws, &plan),
             draws,
             plan,
@@ -65,6 +72,10 @@ impl<'s> Agenda<'s> {
         for (planned, Planned { at, .. }) in self.plan.iter().enumerate() {
             self.ahead.push(Upcoming { at: *at, sequence: transport.queue.next_sequence(), planned });
         }
+        let mut reserved = self.added.iter().map(|_| transport.queue.next_sequence());
+        self.first_sequence = reserved.next().unwrap_or_default();
+        reserved.for_each(drop);
+
         self.ahead.compact_sort();
         self.ahead.reverse();
         self.queue_next(transport);
@@ -98,9 +109,30 @@ impl<'s> Agenda<'s> {
         first..self.plan.len()
     }
 
+    /// Adds a fault that occurs once, as if the scenario had declared it last. Returns its occurrence.
+    pub fn add(&mut self, fault: Fault) -> usize {
+        let (count, room) = (self.counts.len() - self.declared.len(), self.added);
+        let fault = room.get(count).expect("a nemesis keeps to its limit").get_or_init(|| fault);
+        let earlier = self.declared.iter().chain(room[..count].iter().filter_map(OnceCell::get));
+
+        self.plan.push(self.draws.added(fault, earlier.filter(|other| *other == fault).count() as u64));
+        self.counts.push(FaultCount { fault: fault.sentence(), scheduled: 1, ..FaultCount::default() });
+        self.plan.len() - 1
+    }
+
+    /// Returns the sequence number that an added occurrence would have got if it had been declared.
+    pub fn sequence_of(&self, planned: usize) -> u64 {
+        self.first_sequence + (self.plan[planned].fault - self.declared.len()) as u64
+    }
+
+    pub fn len(&self) -> usize {
+        self.plan.len()
+    }
+
     /// Returns the declaration of an occurrence.
     pub fn declared(&self, planned: usize) -> &'s Fault {
-        &self.declared[self.plan[planned].fault]
+        let index = self.plan[planned].fault;
+        self.declared.get(index).unwrap_or_else(|| self.added[index - self.declared.len()].get().expect("it was added"))
     }
 
     pub fn replace_action(&mut self, planned: usize, action: Action) {

@@ -49,6 +49,7 @@ impl Injector {
         if world.harness.design.is_some() && !self.failed.contains(&node) {
             self.failed.push(node);
         }
+        world.clients.on_possible_loss();
         let is_kill = matches!(world.agenda.declared(crash.by).kind, Kind::Kill(_));
         world.transport.expect_outage(node, is_kill, world.cluster.is_up(node));
         if !world.cluster.is_up(node) {
@@ -132,6 +133,7 @@ impl Injector {
     /// Starts a node. If it finds a corrupted record, the faults that caused it had an effect.
     pub fn start(&mut self, world: &mut World, node: NodeId) {
         assert!(!world.cluster.is_up(node), "only a node that is down can start");
+        world.clients.on_possible_loss();
         let corrupted = world.nodes.disk(node).is_corrupted();
         world.transport.outages[node.index()] = Outage::default();
         world.transport.expect_outage(node, false, false);

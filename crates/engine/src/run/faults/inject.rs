@@ -3,7 +3,7 @@
 use crate::erased::Blueprint;
 use crate::faults::declared::Kind;
 use crate::faults::frozen::frozen;
-use crate::faults::plan::{Action, NodeFault, Planned, Remains, Window};
+use crate::faults::plan::{Action, NodeFault, Remains, Window};
 use crate::run::faults::{
     Blockade, Degrades, Disks, Lasting, Machines, Membership, Targets, guests, link_faults, machines, node_faults,
     transfers,
@@ -48,6 +48,8 @@ impl Injector {
     pub fn handle(&mut self, world: &mut World, event: FaultEvent) {
         world.transport.disturbed |= !matches!(event, FaultEvent::Ahead { .. } | FaultEvent::Begin { .. });
         match event {
+            // A nemesis has ended the faults early.
+            FaultEvent::Ahead { .. } | FaultEvent::Begin { .. } if world.cluster.now >= world.faults_end => {}
             FaultEvent::Ahead { planned } => {
                 world.agenda.queue_next(&mut world.transport);
                 self.inject(world, planned);
@@ -66,9 +68,15 @@ impl Injector {
         }
     }
 
+    /// Learns of an occurrence that a nemesis has queued.
+    pub fn expect(&mut self, planned: usize) {
+        self.targets.wait(planned);
+    }
+
     /// Handles what an event has left behind: facts that trigger faults, effects of faults, and crashes.
     #[cold]
     pub fn after_step(&mut self, world: &mut World) {
+        world.adopt_failpoint();
         self.disks.discount_kept_disks(world);
         self.react(world);
         for (node, by) in std::mem::take(&mut world.transport.crashed_nodes) {
@@ -211,6 +219,7 @@ impl Injector {
         }
 
         self.blockade.on_ended(world, planned);
+        world.clients.on_possible_loss();
         self.machines.release(world, planned);
         world.cluster.narrate(|chronicle, now| chronicle.on_fault_ended(now, planned));
 
@@ -253,8 +262,7 @@ fn narrate_trigger(world: &mut World, planned: usize) {
 
 /// Adds a fault to the trace if no step would show it.
 fn note_injection(world: &mut World, planned: usize, nodes: &[NodeId], begins: bool) {
-    let Planned { fault, ref action, .. } = world.agenda[planned];
-    let is_shown = match action {
+    let is_shown = match &world.agenda[planned].action {
         Action::Hold(_) | Action::Degrade(_) | Action::Order { lasts: true, .. } => false,
         Action::Node(node_fault) => node_fault.is_of_clock(),
         _ => true,
@@ -263,5 +271,5 @@ fn note_injection(world: &mut World, planned: usize, nodes: &[NodeId], begins: b
         return;
     }
     let node = if let [node] = nodes { Some(*node) } else { None };
-    world.cluster.note_period(node, begins, || world.setup.faults[fault].headline());
+    world.cluster.note_period(node, begins, || world.agenda.declared(planned).headline());
 }

@@ -55,6 +55,10 @@ impl Machines {
         self.active.retain(|other| *other != planned);
     }
 
+    pub fn quiet_until(&self) -> Nanos {
+        self.quiet_until
+    }
+
     pub fn is_quiet(&self, now: Nanos) -> bool {
         now < self.quiet_until
     }
@@ -124,7 +128,7 @@ impl Injector {
     /// Ends all faults that do not last forever, and begins no new one before a time. Overlapping periods merge.
     pub fn begin_quiet_period(&mut self, world: &mut World, until: Nanos) {
         let from = self.machines.quiet_until.max(world.cluster.now);
-        self.machines.quiet_time += until.min(world.setup.run_for).saturating_sub(from);
+        self.machines.quiet_time += until.min(world.faults_end).saturating_sub(from);
         self.machines.quiet_until = self.machines.quiet_until.max(until);
         world.cluster.note_fault(None, || format!("a program stops all faults until {}", until.rounded()));
 
@@ -145,7 +149,7 @@ impl Injector {
         self.machines.has_postponed = true;
         let timing = &world.agenda.declared(planned).timing;
         let until = self.machines.quiet_until;
-        if timing.every.is_none() && timing.whenever.is_none() && until < world.setup.run_for {
+        if timing.every.is_none() && timing.whenever.is_none() && until < world.faults_end {
             world.transport.schedule(until, FaultEvent::Begin { planned });
             self.targets.wait(planned);
         } else {

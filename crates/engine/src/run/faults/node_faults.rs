@@ -31,6 +31,7 @@ pub fn begin(world: &mut World, disks: &mut Disks, by: usize, nodes: &[NodeId], 
         match node_fault {
             NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
             NodeFault::Killed => {
+                world.clients.on_possible_loss();
                 if world.notify(*node, external::Event::Kill) {
                     world.transport.effective.push(by);
                 }

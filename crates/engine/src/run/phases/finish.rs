@@ -42,7 +42,7 @@ impl TimedRun<'_> {
         if summary.ending == Ending::Completed && world.transport.walk.is_none() {
             world.clients.add_requirements(&mut summary.sometimes);
         }
-        let requests = world.clients.take_requests(world.cluster.now, world.setup.run_for);
+        let requests = world.clients.take_requests(world.cluster.now, world.faults_end);
         let outage = requests.longest_outage();
         summary.clients.longest_gap = (outage.end - outage.start, outage.start);
         summary.clients.service = Service::of(&requests, summary.time, world.agenda.first_applied());
@@ -63,7 +63,7 @@ impl TimedRun<'_> {
     pub fn summary(&mut self, ending: Ending) -> Summary {
         let world = &mut self.world;
         let mut measures = world.transport.measures.clone();
-        measures.close(world.cluster.now.min(world.setup.run_for));
+        measures.close(world.cluster.now.min(world.faults_end));
 
         // The summary before the read-back is the one that keeps the latencies.
         let mut latencies = std::mem::take(&mut world.clients.count.latencies);
@@ -91,7 +91,7 @@ impl TimedRun<'_> {
         summary.checked.extend(world.transport.liveness.counts());
         summary.counted.extend(self.faults.disks.beyond_budget());
         summary.counted.extend(world.counts_of_packets());
-        self.faults.machines.add_requirements(&mut summary.sometimes, world.setup.run_for);
+        self.faults.machines.add_requirements(&mut summary.sometimes, world.faults_end);
         summary
     }
 }

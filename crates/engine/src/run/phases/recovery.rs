@@ -23,7 +23,7 @@ impl Recovery {
 
     /// Heals the survivors and disconnects all other nodes. Returns the idle clients.
     pub fn begin(&mut self, world: &mut World, faults: &mut Injector) -> Vec<ClientId> {
-        let began = world.setup.run_for;
+        let began = world.faults_end;
         world.cluster.now = began;
         faults.end_failpoints(world);
         world.tell_changed_messages();

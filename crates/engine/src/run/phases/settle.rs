@@ -72,7 +72,7 @@ impl TimedRun<'_> {
 
     fn recover(&mut self) -> Ending {
         let resting = self.recovery.begin(&mut self.world, &mut self.faults);
-        let began = self.world.setup.run_for + self.world.setup.after_faults;
+        let began = self.world.faults_end + self.world.setup.after_faults;
         if self.world.setup.after_faults > Nanos::ZERO
             && let Some(ending) = self.continue_after_faults(resting, began)
         {

@@ -1,9 +1,10 @@
 //! What the faults of a hunt must fit: the nodes, and the timeout in which all times are measured.
 
-use super::mutation::fixed_length;
+use super::mutation::{fixed_length, start_of};
 use super::{MILLISECOND, in_millis};
-use crate::hunt::Candidate;
 use splitbrain_core::node::{Nanos, Span, Stream};
+use splitbrain_engine::faults::declared::{Crash, Fault, Kill, Target, Unsynced};
+use splitbrain_scenario::swarm::Swarm;
 use std::ops::RangeInclusive;
 
 /// A range of times, in tenths of the cluster's timeout.
@@ -17,6 +18,8 @@ pub const BRIEF: Tenths = 1..=5;
 pub const MEDIUM: Tenths = 15..=40;
 /// It outlasts sessions and leases.
 pub const LONG: Tenths = 60..=100;
+/// The servers gather some data before the first episode.
+pub const WARM_UP: Tenths = 5..=20;
 /// A node that has lagged is still catching up.
 pub const CATCH_UP: Tenths = 0..=10;
 
@@ -25,41 +28,36 @@ const RECOVERY_TIMEOUTS: u64 = 2;
 
 #[derive(Clone)]
 pub struct Cluster {
-    /// The candidate of the short runs.
-    pub short: usize,
     pub nodes: u32,
     pub timeout: Nanos,
+    /// The longest pause of the user's clients.
+    pub think: Nanos,
     pub fixed_length: Option<Nanos>,
+    /// The faults of the user and the actions need this time.
+    pub least_length: Nanos,
     /// That of the scenario's own runs.
     pub written_length: Nanos,
     pub has_leaders: bool,
-    pub has_actions: bool,
     pub is_durable: bool,
     /// Whether the servers start before each run, and the user has not said how.
     pub shares_boots: bool,
-    pub runs_commands: bool,
-    /// The earliest time at which a client has got an answer in any run.
-    pub start_up: Option<Nanos>,
     /// Whether the places at which there is no data to lose still wait for the others.
     pub spares_first_start: bool,
 }
 
 impl Cluster {
-    pub fn of(candidates: &[Candidate], short: usize) -> Cluster {
-        let swarm = &candidates[short].swarm;
-        let harness = swarm.plain().harness();
+    pub fn of(swarm: &Swarm) -> Cluster {
+        let (harness, faults) = (swarm.plain().harness(), &swarm.plain().scenario().file.faults);
         Cluster {
-            short,
             nodes: swarm.plain().scenario().file.nodes,
             timeout: swarm.plain().base_timeout(),
+            think: swarm.declared().file.workload.think.max,
             fixed_length: fixed_length(swarm.declared()),
+            least_length: faults.iter().map(start_of).max().unwrap_or_default() + MILLISECOND,
             written_length: swarm.declared().file.run.length,
             has_leaders: harness.hides_leaders.is_none(),
-            has_actions: !harness.abilities.planned_faults.is_empty(),
             is_durable: harness.abilities.is_durable,
             shares_boots: harness.abilities.has_setup && !swarm.declared().file.config.contains_key("boot_seed"),
-            runs_commands: harness.abilities.runs_commands,
-            start_up: None,
             spares_first_start: true,
         }
     }
@@ -71,8 +69,18 @@ impl Cluster {
         if range.contains(&0) { time } else { time.max(MILLISECOND) }
     }
 
-    /// Returns how long a run goes on after its last fault. Later branches can strike the recovery only in this time.
+    /// Returns the time in which the cluster should get over a fault, and a client should notice, once all are ready.
     pub fn aftermath(&self) -> Nanos {
-        in_millis(self.start_up.unwrap_or_default() + self.timeout * RECOVERY_TIMEOUTS)
+        in_millis((self.timeout * RECOVERY_TIMEOUTS).max(self.think + self.timeout))
+    }
+
+    /// Returns whether a majority can do without some nodes.
+    pub fn can_lag(&self) -> bool {
+        self.nodes >= 3
+    }
+
+    /// Returns a power failure, or a kill if the cluster must be spared that.
+    pub fn power_failure(&self, target: Target) -> Fault {
+        if self.is_durable { Crash::new().unsynced(Unsynced::Any).on(target) } else { Kill::new().on(target) }
     }
 }

@@ -1,44 +1,53 @@
-//! What a hunt keeps of the thousands of calls in a run: for each place, a few points at which a branch can inject a
-//! fault. Files of results store this, so its keys are fixed.
+//! What a hunt keeps of the thousands of calls in a run. Files of results store this, so its keys are fixed.
 
-use super::calls::{Calls, Stake};
-use super::corpus::CoverageEntry;
+use super::corpus::{Corpus, Pair, Stake};
 use super::crash_states::Restarts;
+use super::faults::{Position, Sequel};
 use super::mutation::Mutation;
+use super::steps::Step;
+use super::turn::{Blow, Turn};
 use crate::hunt::cause::Cause;
-use crate::hunt::job::Job;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{FailpointAction, Observed, ObservedCall, Strike, has_callers};
-use splitbrain_core::node::places::{CallKind, Place, PlaceId, matches_pattern};
-use splitbrain_core::node::{Nanos, NodeId, SortedMap, Stream};
-
-/// A run with this many injections gets no further one. Few failures need more: see `steps`.
-const DEPTH_MAX: usize = 3;
+use splitbrain_core::node::failpoints::{FailpointAction, Milestone, Observed, Strike};
+use splitbrain_core::node::places::{CallKind, Place, PlaceId};
+use splitbrain_core::node::{Nanos, SortedMap};
+use std::sync::Arc;
 
 #[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Coverage {
-    pub first_answer: Option<Nanos>,
     pub places: Vec<CoveredPlace>,
     #[serde(rename = "hits")]
     pub injections: Vec<Injection>,
-    /// Whether a failpoint that the hunt has added has not struck.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_missed: bool,
-    /// The usual time between two acknowledged writes.
-    #[serde(default)]
-    pub pace: Option<Nanos>,
-    #[serde(default)]
+    pub tried: Vec<Pair>,
+    /// The pairs for which a turn has waited in vain.
+    pub missed: Vec<Pair>,
+    /// The number of threads that have stalled and gone on.
+    pub stalls: u64,
+    pub episodes: Vec<Vec<Step>>,
     pub restarts: Restarts,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<Cause>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub milder: Option<Box<Milder>>,
+    #[serde(skip_serializing_if = "Option::is_none", rename = "milder")]
+    pub guilty: Option<Box<Guilty>>,
+    /// Only an aimed hunt reads these, and it stores no results. See [`Nearby`](super::Nearby).
+    #[serde(skip)]
+    pub has_judged_aim: bool,
+    #[serde(skip)]
+    pub work: u64,
+    #[serde(skip)]
+    pub struck: Vec<usize>,
+    /// In the results of earlier releases, whether the run has not tried its pair.
+    #[serde(skip_serializing)]
+    pub has_missed: bool,
 }
 
-/// A run that fails with kills in the place of power failures. The hunt reports it instead, because a power failure
-/// could show another bug once this one is fixed.
+/// The run that a hunt reports for a failure. It has only the faults which that needs.
 #[derive(Serialize, Deserialize)]
-pub struct Milder {
+pub struct Guilty {
+    /// Its plan, if the failure does not need that of the first run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub plan: Option<String>,
     pub mutation: Option<Mutation>,
     pub injections: Vec<Injection>,
 }
@@ -46,85 +55,29 @@ pub struct Milder {
 #[derive(Serialize, Deserialize)]
 pub struct CoveredPlace {
     pub place: PlaceId,
-    /// `None` if all its calls were in the prefix of a branch, or after the faults.
+    /// `None` if all its calls came after an error or after the faults.
     #[serde(rename = "moments")]
-    pub points: Option<InjectionPoints>,
+    pub reach: Option<Reach>,
     /// Its description, unless an earlier run has had it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub about: Option<String>,
+    #[serde(skip)]
+    pub details: Option<Arc<Place>>,
 }
 
-/// One call at a place, and two that follow on its node.
-#[derive(Clone, Serialize, Deserialize)]
-pub struct InjectionPoints {
-    pub own: InjectionPoint,
-    /// The first sync from then on.
-    pub sync: Option<InjectionPoint>,
-    pub later: Option<InjectionPoint>,
-    /// The time of its node's next call at the same place.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub again: Option<Nanos>,
+#[derive(Serialize, Deserialize)]
+pub struct Reach {
+    pub own: Own,
     #[serde(default)]
     pub stake: Stake,
-    /// Whether the place has had a call for at least every second write.
-    #[serde(default)]
-    pub is_busy: bool,
-    /// The operation and the action that have preceded the call.
-    #[serde(default)]
-    pub after: String,
-    /// If no node leads, the one that coordinates the write of `answered`.
+    /// The shortest episode that has led to it with that stake. `None` if the run has other faults.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub leader: Option<NodeId>,
-    /// When the first of the writes that were open at the call has succeeded for its client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub answered: Option<Nanos>,
-    /// Whether no other write was open at any moment of that one. Otherwise its loss may look like another order.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_sole_write: bool,
+    pub steps: Option<Vec<Step>>,
 }
 
-/// A call, as a failpoint finds it again.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct InjectionPoint {
-    pub place: PlaceId,
+#[derive(Serialize, Deserialize)]
+pub struct Own {
     pub call: CallKind,
-    pub node: NodeId,
-    pub time: Nanos,
-    pub armed_at: Nanos,
-    pub skip: u32,
-    /// How long a sync can take in its run.
-    #[serde(default)]
-    pub sync_max: Nanos,
-    /// The results of earlier releases lack this, and count the calls with the ID of the place.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub name: Option<Name>,
-}
-
-/// What a failpoint says about its place. Unlike an ID, it survives changes of the program.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Name {
-    pub file: Option<String>,
-    pub line: Option<String>,
-    pub function: Option<String>,
-}
-
-impl Name {
-    pub fn of(place: &Place) -> Name {
-        // The characters with a meaning in patterns stand for any one.
-        let file = place.subject.replace(['[', ']', '{', '}', '!', '\\'], "?").replace("**", "*");
-        let words = place.subject.trim_matches('"');
-        Name {
-            file: (place.call.is_on_disk() && file != ".").then_some(file),
-            line: (place.call == CallKind::Log && !words.is_empty()).then(|| words.to_owned()),
-            function: place.function.clone(),
-        }
-    }
-
-    pub fn fits(&self, ObservedCall { place, path, .. }: &ObservedCall) -> bool {
-        self.file.as_ref().is_none_or(|file| path.as_ref().is_some_and(|path| matches_pattern(file, path)))
-            && self.line.as_ref().is_none_or(|line| place.subject.contains(line))
-            && self.function.as_ref().is_none_or(|function| has_callers(function, &place.functions))
-    }
 }
 
 /// A fault that a failpoint has injected.
@@ -136,37 +89,104 @@ pub struct Injection {
     pub text: String,
 }
 
-impl Coverage {
-    /// Samples the calls of a run.
-    pub(super) fn of(
-        job: &Job,
-        (calls, Observed { strikes, .. }): (&Calls, &Observed),
-        known: &SortedMap<PlaceId, CoverageEntry>,
-        draws: &mut Stream,
-    ) -> Coverage {
-        let mut places = Vec::new();
-        for (place, mut indexes) in calls.by_place(|_| true) {
-            let about = (!known.contains_key(&place)).then(|| calls.all[indexes[0]].place.to_string());
+/// The calls of a run, with what lies around them.
+pub struct Calls<'a> {
+    pub observed: &'a Observed,
+    pub turns: &'a [Turn],
+    /// The time up to which a further failpoint would be fair, and would strike.
+    pub end: Nanos,
+}
 
-            // The parent of a branch has covered its prefix.
-            let is_own = |time: Nanos| job.prefix().is_none_or(|prefix| time > prefix);
-            indexes.retain(|index| calls.is_in_time(&calls.all[*index]) && is_own(calls.all[*index].time));
-            let points = (!indexes.is_empty()).then(|| calls.points_among(&indexes, draws));
-            places.push(CoveredPlace { place, points, about });
+impl Calls<'_> {
+    pub fn first_write(&self) -> Option<Nanos> {
+        self.observed.landmarks.iter().find(|it| it.event == Milestone::Acknowledges).map(|it| it.time)
+    }
+
+    /// Returns the indexes of the calls at which a failpoint may strike. After an error, a server may fail in ways that
+    /// nobody would call a bug, until it starts again.
+    pub fn open_to_strikes(&self) -> impl Iterator<Item = usize> {
+        let Observed { calls, strikes, landmarks, .. } = self.observed;
+        let until_start = |Strike { call, .. }: &Strike| {
+            let start = landmarks
+                .iter()
+                .find(|it| (it.node, it.event) == (call.node, Milestone::Starts) && it.time > call.time);
+            (call.node, call.time..start.map_or(self.end, |start| start.time))
+        };
+        let spoilt = Vec::from_iter(strikes.iter().filter(|it| it.action == FailpointAction::Error).map(until_start));
+        let is_spoilt = move |index: usize| {
+            spoilt.iter().any(|(node, time)| *node == calls[index].node && time.contains(&calls[index].time))
+        };
+        (0..calls.len()).filter(move |index| calls[*index].time < self.end && !is_spoilt(*index))
+    }
+
+    /// Returns the index of the last turn that has begun before a call.
+    pub fn turn_of(&self, index: usize) -> Option<usize> {
+        self.turns.partition_point(|turn| turn.time.start <= self.observed.calls[index].time).checked_sub(1)
+    }
+
+    /// Returns the steps that have led to a call. A recovery can go on for a `timeout` after its turn.
+    fn way_to(&self, index: usize, timeout: Nanos) -> Vec<Step> {
+        let Some(turn) = self.turn_of(index) else { return Vec::new() };
+        let own = self.turns[turn].way_to(index);
+        match turn.checked_sub(1).map(|previous| &self.turns[previous]) {
+            Some(previous) if own.is_empty() && self.observed.calls[index].time < previous.time.end + timeout => {
+                previous.way_to(index)
+            }
+            _ => own,
+        }
+    }
+}
+
+impl Coverage {
+    /// `timeout` is that of the servers. It is `None` if the run has faults besides those of its turns.
+    pub(super) fn of(calls: &Calls, timeout: Option<Nanos>, known: &Corpus) -> Coverage {
+        let (Calls { observed, turns, .. }, first_write) = (calls, calls.first_write());
+        let mut places = SortedMap::new();
+        for place in observed.calls.iter().map(|call| &call.place) {
+            let about = || known.places.get(&place.id).is_none_or(|it| !it.is_seen()).then(|| place.to_string());
+            let new = || CoveredPlace { place: place.id, reach: None, about: about(), details: Some(place.clone()) };
+            places.entry(place.id).or_insert_with(new);
         }
 
+        for index in calls.open_to_strikes() {
+            let call = &observed.calls[index];
+            let stake = if first_write.is_some_and(|time| time < call.time) { Stake::Data } else { Stake::Nothing };
+            let steps = timeout.map(|timeout| calls.way_to(index, timeout));
+            let rank = |stake, steps: &Option<Vec<Step>>| (std::cmp::Reverse(stake), steps.as_ref().map(Vec::len));
+
+            let reach = &mut places.get_mut(&call.place.id).expect("it has been added").reach;
+            if reach.as_ref().is_none_or(|known| rank(stake, &steps) < rank(known.stake, &known.steps)) {
+                *reach = Some(Reach { own: Own { call: call.place.call }, stake, steps });
+            }
+        }
+
+        // The ID of a place can have changed since its blow: see `names`.
+        let blows = turns.iter().flat_map(|turn| &turn.blows);
+        // A call may outlast the faults. A blow that waits for a later call ends with a restart anyway.
+        let has_struck = |Blow { call, fault, .. }: &&Blow| {
+            let is_own = |it: &Strike| it.call.node == call.node && (call.time..calls.end).contains(&it.call.time);
+            !matches!(fault.position, Position::Before | Position::After) || observed.strikes.iter().any(is_own)
+        };
+        let tried = blows
+            .clone()
+            .filter(has_struck)
+            .filter_map(|it| Some(Pair { place: observed.calls.get(it.index)?.place.id, ..it.pair? }));
+        let stalls =
+            blows.filter(|it| it.fault.action == FailpointAction::Stall && it.fault.sequel != Sequel::PromptLoss);
         Coverage {
-            first_answer: calls.first_answer,
-            places,
-            injections: strikes.iter().map(injection).collect(),
-            pace: calls.pace(),
+            places: places.into_values().collect(),
+            injections: observed.strikes.iter().filter(|it| it.call.time < calls.end).map(injection).collect(),
+            tried: tried.collect(),
+            missed: turns.iter().filter_map(|turn| turn.missed).collect(),
+            stalls: stalls.count() as u64,
+            episodes: turns.iter().map(|turn| turn.steps.clone()).filter(|steps| !steps.is_empty()).collect(),
             ..Coverage::default()
         }
     }
 
     /// Describes each injection of the run that is reported. Errors that keep coming at a place share a line.
     pub fn strikes(&self) -> Vec<String> {
-        let injections = self.milder.as_ref().map_or(&self.injections, |milder| &milder.injections);
+        let injections = self.guilty.as_ref().map_or(&self.injections, |guilty| &guilty.injections);
         let errors_at = |place| {
             let all = injections.iter().enumerate();
             all.filter(move |(_, it)| it.action == FailpointAction::Error && it.place == place).map(|(index, _)| index)
@@ -178,13 +198,6 @@ impl Coverage {
             _ => Some(it.text.clone()),
         };
         injections.iter().enumerate().filter_map(line).collect()
-    }
-
-    /// After an error, a server may fail in ways that nobody would call a bug. A failpoint that has missed would strike
-    /// in a longer run, and take the call of the next one.
-    pub(super) fn allows_injection(&self) -> bool {
-        let has_error = self.injections.iter().any(|it| it.action == FailpointAction::Error);
-        self.injections.len() < DEPTH_MAX && !has_error && !self.has_missed
     }
 }
 

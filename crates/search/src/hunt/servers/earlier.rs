@@ -2,8 +2,7 @@
 //!
 //! It has no runs, because those repeat only until the next edit. The next hunt reaches the places again by itself.
 
-use super::calls::Stake;
-use super::pairs::Tries;
+use super::corpus::{Stake, Tries};
 use super::steps::Step;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::places::{CallKind, PlaceId};
@@ -31,7 +30,7 @@ pub struct EarlierPlace {
     /// Whether the programs have changed since a hunt has reached it, so that it may now have another ID.
     pub is_outdated: bool,
     pub hunts_unseen: u32,
-    /// `None` if no branch could reach it.
+    /// `None` if no strike could reach it.
     pub call: Option<CallKind>,
     /// The number of faults that a hunt can try there.
     pub pairs: u8,
@@ -41,7 +40,7 @@ pub struct EarlierPlace {
     pub is_hit: bool,
     pub runs: u32,
     pub crash_states: u32,
-    /// The shortest episode that has led there, and the number of short runs that have reached it.
+    /// The shortest episode that has led there, and the number of runs in which one has.
     pub steps: Vec<Step>,
     pub short_runs: u32,
 }
@@ -63,7 +62,7 @@ impl CoveredByServers {
         Totals {
             places: self.places.len(),
             pairs: self.places.iter().map(|place| usize::from(place.pairs)).sum(),
-            pairs_tried: tries.filter(|tries| tries.has_struck()).count(),
+            pairs_tried: tries.filter(|tries| tries.struck > 0).count(),
         }
     }
 

@@ -1,143 +1,269 @@
-//! Executes a run of servers, and those that check its result or find its cause.
+//! Executes a run of servers, and those that check its result.
 
-use super::calls::Calls;
-use super::coverage::{Milder, injection};
-use super::{Coverage, Servers, control, crash_states, names};
+use super::blame::Blame;
+use super::cluster::Cluster;
+use super::coverage::{Calls, Coverage, Guilty, injection};
+use super::crash_states::{self, Alarm};
+use super::faults::{Position, loss};
+use super::list::List;
+use super::mutation::{Mutation, start_of};
+use super::nemesis::{Source, Striker};
+use super::turn::{Blow, Turn};
+use super::watch::failpoint_at;
+use super::{MILLISECOND, Order, Servers, names, next_milli};
 use crate::hunt::Hunt;
-use crate::hunt::cause::{FailureKind, are_losses};
+use crate::hunt::cause::FailureKind;
 use crate::hunt::job::{Failure, Job, RunResult, failure_of};
 use crate::hunt::strategy::Strategy;
-use crate::shrink::Reason;
-use splitbrain_core::node::{Digest, Purpose, Stream};
-use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use crate::replay::has_judged;
+use splitbrain_core::node::failpoints::{FailpointAction, Milestone, Observed, Side};
+use splitbrain_core::node::{Digest, Nanos, Purpose, Stream};
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::Record;
 use splitbrain_scenario::{Difference, Finished, RunOptions, Runnable, Twice, is_worth_repeating};
+use std::cell::RefCell;
+use std::rc::Rc;
 use std::sync::PoisonError;
 
 /// A second run doubles the cost. So the hunt looks for nondeterminism only in its first runs, and then now and then.
 const WARY_FIRST: u64 = 2;
 const WARY_EVERY: u64 = 32;
 
-#[derive(Clone, Copy, PartialEq)]
-enum Start {
-    FromSnapshots,
-    Cold,
+/// Alarms of the same form get this many ordinary runs. If these pass, the server only fails when it is alone.
+const CONFIRMATIONS_MAX: u32 = 2;
+
+/// The nemesis ends a run after its last turn, and at the latest after this many timeouts.
+const TIMEOUTS_MAX: u64 = 1000;
+
+/// A new process costs as much as so many turns of threads.
+const WORK_OF_START: u64 = 1500;
+
+/// A run, and the job that repeats it without a nemesis.
+pub struct Trial {
+    pub job: Job,
+    pub turns: Vec<Turn>,
+    pub drawn: Box<dyn Runnable>,
+    pub finished: Finished,
+    /// Whether its last turn is the one after which the cluster has failed.
+    pub has_ended_early: bool,
+    /// See [`Calls::end`].
+    fair_until: Nanos,
+}
+
+impl Trial {
+    pub fn failure(&self) -> Option<Failure> {
+        failure_of(&*self.drawn, &self.finished)
+    }
+
+    /// Estimates its cost without a clock: a CPU second is roughly 100,000 of these units.
+    pub fn work(&self) -> u64 {
+        let Observed { work, landmarks, .. } = &self.finished.observations.places;
+        work + WORK_OF_START * landmarks.iter().filter(|it| it.event == Milestone::Starts).count() as u64
+    }
+
+    pub fn mutation(&self) -> Mutation {
+        self.job.mutation.clone().unwrap_or_default()
+    }
+
+    fn calls(&self) -> Calls<'_> {
+        Calls { observed: &self.finished.observations.places, turns: &self.turns, end: self.fair_until }
+    }
 }
 
 impl Servers<'_> {
     /// `number` counts the runs of the hunt.
     pub(super) fn execute(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
-        let drawn = &*self.draw(job);
-        let mut finished = self.run_once(job, drawn, Start::FromSnapshots);
-        let (mut coverage, mut failure) = self.examine(job, drawn, &finished);
+        let cluster = job.order.as_ref().map_or(&self.cluster, |order| &order.cluster);
+        let mut trial = match &job.order {
+            Some(Order { wishes, share, luck, .. }) => {
+                let focus = self.aim.map(|aim| aim.focus.clone());
+                let list = Box::new(List { corpus: self.known.clone(), share: *share, focus });
+                self.play(job, cluster, Source::Wishes(wishes.iter().cloned().collect(), list), *luck)
+            }
+            None => self.repeat(job.clone(), Vec::new(), self.warm()),
+        };
 
-        // A new failure that cannot be repeated from a cold start accuses nobody.
-        let kind = failure.clone().map(|(reason, _)| FailureKind { reason, cause: coverage.cause.clone() });
-        let is_new = kind.is_some_and(|kind| !hunt.found.iter().any(|found| found.kind().covers(&kind)));
-        let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
-        if (is_new || is_wary && is_worth_repeating(&finished.summary, &finished.verdict))
-            && let Some(cold) = self.differing_cold_run(job, drawn, &finished)
-        {
-            (coverage, failure) = self.examine(job, drawn, &cold);
-            finished = cold;
+        // A failure is repeated once it has lost its innocent turns.
+        let is_wary = (number < WARY_FIRST || number.is_multiple_of(WARY_EVERY)) && trial.failure().is_none();
+        if is_wary && is_worth_repeating(&trial.finished.summary, &trial.finished.verdict) {
+            trial = self.checked(trial);
         }
+        let mut coverage = self.coverage_of(&trial, cluster);
+        let (job, summary) = (trial.job.clone(), trial.finished.summary.clone());
+        let mut record = job.record(self.plan(job.plan), &*trial.drawn, None, summary);
 
-        let mut record = job.record(self.plan(job.plan), drawn, failure, finished.summary);
+        let confirmed = self.confirm(&trial, &mut coverage);
+        if let Some(failed) = confirmed.or(Some(trial).filter(|trial| trial.failure().is_some())) {
+            self.accuse(failed, cluster, hunt, &mut coverage, &mut record);
+        }
         record.result.coverage = Some(coverage);
         record
     }
 
-    fn run_once(&self, job: &Job, drawn: &dyn Runnable, start: Start) -> Finished {
-        let (places, snapshots) = (self.roles.has_failpoints, start == Start::FromSnapshots && self.trusts_snapshots());
-        let mut finished = drawn.run_with(job.seed, RunOptions { places, snapshots, ..RunOptions::default() });
-
-        let cold_starts = finished.observations.cold_starts.drain(..);
-        self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).extend(cold_starts);
-
-        // The failpoint of a branch may miss. Those of the user must strike in the runs without a mutation.
-        if job.prefix().is_some() {
-            finished.summary.sometimes.forget_needs();
+    /// Enters a failure into the record of its run.
+    fn accuse(
+        &self,
+        trial: Trial,
+        cluster: &Cluster,
+        hunt: &Hunt,
+        coverage: &mut Coverage,
+        record: &mut Record<RunResult>,
+    ) {
+        // The evidence of an exit or a stall names its cause.
+        let kind = |(reason, _): Failure| FailureKind { reason, cause: None };
+        let is_found = |kind: FailureKind| hunt.found.iter().any(|found| found.kind().covers(&kind));
+        if trial.failure().is_some_and(|it| !it.0.lets_run_go_on() && is_found(kind(it))) {
+            return record.result.set_failure(&mut record.failure, trial.failure());
         }
 
-        names::join_generated(&mut finished.observations.places);
-        finished
+        let Blame { trial, cause, judged_turns } = self.blame(trial, cluster);
+        // A failure can hide what the later strikes have done.
+        coverage
+            .tried
+            .truncate(judged_turns.iter().flat_map(|turn| &turn.blows).filter(|it| it.pair.is_some()).count());
+
+        record.result.set_failure(&mut record.failure, trial.failure());
+        if record.failure.is_none() && !trial.finished.observations.has_used_snapshot && self.trusts_snapshots() {
+            record.result.undecided = Some("a run has failed, but its faults do not repeat that".to_owned());
+        }
+        let injections = trial.finished.observations.places.strikes.iter().map(injection).collect();
+        let plan = (trial.job.plan != record.result.job.plan).then(|| self.plan(trial.job.plan).to_owned());
+        coverage.cause = cause;
+        coverage.guilty = Some(Box::new(Guilty { plan, mutation: trial.job.mutation, injections }));
     }
 
-    /// Repeats a run from a cold start. Returns the result that replaces `first`, unless they agree.
-    fn differing_cold_run(&self, job: &Job, drawn: &dyn Runnable, first: &Finished) -> Option<Finished> {
-        let mut cold = self.run_once(job, drawn, Start::Cold);
-        cold.twice = Some(difference(first, &cold)?);
+    /// Runs a job with a nemesis.
+    pub(super) fn play(&self, job: &Job, cluster: &Cluster, source: Source, luck: u64) -> Trial {
+        let is_guest = job.plan != self.roles.short;
+        let length = (!is_guest).then(|| cluster.timeout * TIMEOUTS_MAX);
+        let mut mutation = Mutation { faults: Vec::new(), length, ..job.mutation.clone().unwrap_or_default() };
+        let drawn = self.draw(&Job { mutation: Some(mutation.clone()), ..job.clone() });
 
-        // If a snapshot has changed the run, the program is not to blame.
-        if first.observations.has_used_snapshot {
-            cold.twice = difference(&cold, &self.run_once(job, drawn, Start::Cold));
-            if cold.twice.is_none() && !interrupt::is_set() {
-                self.changed_by_snapshot.get_or_init(|| job.seed);
-            }
+        let striker = Rc::new(RefCell::new(Striker::new(cluster.clone(), is_guest, source, luck)));
+        let finished = self.run_once(job.seed, &*drawn, RunOptions { nemesis: Some(striker.clone()), ..self.warm() });
+        let game = &striker.borrow().game;
+
+        let planned = game.end.filter(|_| !is_guest && cluster.fixed_length.is_none());
+        let planned = planned.unwrap_or(drawn.scenario().file.run.length).min(drawn.scenario().file.run.length);
+        let end = planned.min(next_milli(finished.summary.time).max(cluster.least_length));
+        (mutation.faults, mutation.length) = (game.faults.clone(), length.and(Some(end)));
+        Trial {
+            job: Job { mutation: Some(mutation), order: None, ..job.clone() },
+            turns: game.turns(end),
+            has_ended_early: finished.summary.time < planned || game.has_given_up,
+            fair_until: game.forgotten_sync.unwrap_or(end),
+            drawn,
+            finished,
         }
-        Some(cold)
+    }
+
+    /// Runs a job that declares all its faults.
+    pub(super) fn repeat(&self, job: Job, turns: Vec<Turn>, options: RunOptions) -> Trial {
+        let drawn = self.draw(&job);
+        let mut finished = self.run_once(job.seed, &*drawn, options);
+        // A failpoint of the hunt may miss. Those of the user must strike in the runs without any.
+        if !turns.is_empty() {
+            finished.summary.sometimes.forget_needs();
+        }
+        let fair_until = drawn.scenario().file.run.length;
+        Trial { job, turns, drawn, has_ended_early: finished.summary.time < fair_until, finished, fair_until }
+    }
+
+    pub(super) fn warm(&self) -> RunOptions {
+        RunOptions { snapshots: self.trusts_snapshots(), ..RunOptions::default() }
     }
 
     fn trusts_snapshots(&self) -> bool {
         self.changed_by_snapshot.get().is_none()
     }
 
-    /// Returns what a run has reached, and what follows from it without a new seed: the restarts from its crash states,
-    /// or the cause of its failure. Also returns the failure to report.
-    fn examine(&self, job: &Job, drawn: &dyn Runnable, finished: &Finished) -> (Coverage, Option<Failure>) {
-        let Finished { summary, observations, .. } = finished;
-        let seen = (&Calls::of(job, drawn, observations), &observations.places);
-        // Branches share their seed, but should not sample the same calls.
-        let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
-        let mut coverage = Coverage::of(job, seen, &self.known, draws);
-        coverage.has_missed = has_missed(job, &drawn.scenario().file.faults, summary);
+    fn run_once(&self, seed: u64, drawn: &dyn Runnable, options: RunOptions) -> Finished {
+        let mut finished = drawn.run_with(seed, RunOptions { places: true, ..options });
+        let cold_starts = finished.observations.cold_starts.drain(..);
+        self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).extend(cold_starts);
 
-        let failure = failure_of(drawn, finished);
-        match &failure {
-            None if coverage.allows_injection() && !matches!(summary.ending, Ending::Undecided(_)) => {
-                coverage.restarts = crash_states::try_some(seen, &self.known, &self.cluster, draws);
-            }
-            // The evidence of the other failures names their cause.
-            Some((reason, _)) if reason.lets_run_go_on() => {
-                let passes = |control: &Job| {
-                    let drawn = &*self.draw(control);
-                    let options = RunOptions { snapshots: self.trusts_snapshots(), ..RunOptions::default() };
-                    failure_of(drawn, &drawn.run_with(control.seed, options)).is_none()
-                };
-                let file = &drawn.scenario().file;
-                let with_kills = control::with_kills(job, &file.faults, summary);
-                let milder = with_kills.as_ref().and_then(|job| self.fails_alike(job, reason));
+        names::join_generated(&mut finished.observations.places);
+        finished
+    }
 
-                let jobs = (job, with_kills.as_ref().filter(|_| milder.is_some()));
-                coverage.cause = Some(control::cause_of(jobs, (file, summary), seen, passes));
-                if let Some((milder, failure)) = milder {
-                    coverage.milder = Some(Box::new(milder));
-                    return (coverage, Some(failure));
-                }
-            }
-            _ => {}
+    /// Repeats a run as a user would: from a cold start, and without a nemesis. Only that result may accuse anybody.
+    pub(super) fn checked(&self, first: Trial) -> Trial {
+        let again = |record| {
+            let cold = self.repeat(first.job.clone(), first.turns.clone(), RunOptions::recording(record));
+            Trial { fair_until: first.fair_until, has_ended_early: first.has_ended_early, ..cold }
+        };
+        let mut cold = again(first.failure().is_some());
+        if cold.finished.summary.digest == first.finished.summary.digest && cold.failure() == first.failure() {
+            return cold;
         }
-        (coverage, failure)
+        cold.finished.twice = difference(&first.finished, &cold.finished);
+
+        // If a snapshot or the nemesis has changed the run, the program is not to blame.
+        let has_used_snapshot = first.finished.observations.has_used_snapshot;
+        if has_used_snapshot || !first.turns.is_empty() {
+            cold.finished.twice = difference(&cold.finished, &again(false).finished);
+            if has_used_snapshot && cold.finished.twice.is_none() && !interrupt::is_set() {
+                self.changed_by_snapshot.get_or_init(|| first.job.seed);
+            }
+        }
+        cold
     }
 
-    /// Runs a job with milder faults. Another failure there would be that of another bug.
-    fn fails_alike(&self, job: &Job, reason: &Reason) -> Option<(Milder, Failure)> {
-        let drawn = &*self.draw(job);
-        let finished = self.run_once(job, drawn, Start::Cold);
-        let failure = failure_of(drawn, &finished).filter(|(own, _)| own == reason || are_losses(own, reason))?;
+    /// Returns what a run has reached. If it has passed, restarts its nodes from some of their crash states.
+    fn coverage_of(&self, trial: &Trial, cluster: &Cluster) -> Coverage {
+        let has_only_turns = trial.job.plan == self.roles.short || trial.drawn.scenario().file.faults.is_empty();
+        let all = Calls { end: trial.mutation().length.unwrap_or(trial.fair_until), ..trial.calls() };
+        let mut coverage = Coverage::of(&all, has_only_turns.then_some(cluster.timeout), &self.known);
 
-        let injections = finished.observations.places.strikes.iter().map(injection).collect();
-        Some((Milder { mutation: job.mutation.clone(), injections }, failure))
+        let summary = &trial.finished.summary;
+        coverage.work = trial.work();
+        coverage.has_judged_aim = self.aim.is_some_and(|aim| has_judged(summary, &aim.check));
+        coverage.struck = (0..summary.faults.len()).filter(|index| summary.faults[*index].effective > 0).collect();
+        if matches!(summary.ending, Ending::Undecided(_)) {
+            coverage.tried.clear();
+        } else if self.roles.has_failpoints && trial.failure().is_none() {
+            let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
+            coverage.restarts = crash_states::try_some(&trial.calls(), &self.known, cluster, draws);
+        }
+        coverage
     }
-}
 
-/// See [`Coverage::has_missed`]. `all` has the faults that the run has got, which include those of the user.
-fn has_missed(job: &Job, all: &[Fault], summary: &Summary) -> bool {
-    let has_struck = |own: &Fault| all.iter().zip(&summary.faults).any(|(it, count)| it == own && count.effective > 0);
-    let mut added = job.mutation.iter().flat_map(|mutation| &mutation.faults);
-    added.any(|fault| matches!(fault.kind, Kind::Failpoint(_)) && !has_struck(fault))
+    /// Returns an ordinary run that fails where a crash state has raised an alarm. Keeps the alarms that it has tried.
+    fn confirm(&self, parent: &Trial, coverage: &mut Coverage) -> Option<Trial> {
+        let alarms = &mut coverage.restarts.alarms;
+        alarms.retain(|alarm| self.known.confirmations.get(&alarm.form).is_none_or(|count| *count < CONFIRMATIONS_MAX));
+
+        let runs = alarms.iter().map(|alarm| self.up_to_alarm(parent, alarm));
+        let (index, failed) = runs.enumerate().find(|(_, trial)| trial.failure().is_some())?;
+        alarms.truncate(index + 1);
+        Some(failed)
+    }
+
+    /// Repeats a run up to the call of an alarm, and lets its node crash there.
+    fn up_to_alarm(&self, parent: &Trial, &Alarm { call: index, side, choice, .. }: &Alarm) -> Trial {
+        let calls = &parent.finished.observations.places.calls[..=index];
+        let (call, disk) = (calls[index].clone(), choice.unwrap_or_default());
+        let action = if choice.is_some() { FailpointAction::Crash } else { FailpointAction::Kill };
+
+        // A sync may have to wait for another one.
+        let end = next_milli(call.time + parent.drawn.scenario().file.disk.sync.span().max * 2) + MILLISECOND;
+        let mut mutation = parent.mutation();
+        mutation.faults.retain(|fault| start_of(fault) <= call.time);
+        mutation.faults.push(failpoint_at(calls, Nanos::ZERO, action, side, disk).lasting(MILLISECOND));
+        (mutation.length, mutation.reads_from) = (Some(end), Some(mutation.reads_from.unwrap_or(end)));
+
+        let mut turns = parent.turns[..parent.calls().turn_of(index).map_or(0, |turn| turn + 1)].to_vec();
+        let mut last = turns.pop().unwrap_or_default();
+        let position = if side == Side::After { Position::After } else { Position::Before };
+        last.blows.retain(|blow| blow.index < index);
+        let fault = loss(action, position, disk);
+        last.blows.push(Blow { call, index, has_led: false, fault, pair: None, change: None });
+        turns.push(Turn { time: last.time.start..end, faults: mutation.faults.len(), ..last });
+
+        let trial = self.repeat(Job { mutation: Some(mutation), ..parent.job.clone() }, turns, self.warm());
+        Trial { has_ended_early: true, ..trial }
+    }
 }
 
 fn difference(first: &Finished, second: &Finished) -> Option<Twice> {

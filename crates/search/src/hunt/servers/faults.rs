@@ -2,8 +2,11 @@
 
 use super::cluster::Cluster;
 use Position::{After, Before, BeforeNextSync, Later};
+use splitbrain_core::node::Stream;
 use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
+use splitbrain_core::node::failpoints::Side;
 use splitbrain_core::node::places::CallKind;
+use std::ops::Range;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Class {
@@ -16,17 +19,8 @@ pub enum Class {
     Send,
 }
 
-/// The pairs of a place and a fault that wait for the same turns.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Lane {
-    Of(Class),
-    /// These two are meant for work in the background. A large server would never get to them at the end of a class.
-    Races,
-    LateErrors,
-}
-
 /// A fault at a place.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PlaceFault {
     pub action: FailpointAction,
     pub position: Position,
@@ -38,9 +32,9 @@ pub struct PlaceFault {
 /// What must follow a fault, because its damage shows only then.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sequel {
-    /// The branch draws it.
-    Any,
-    /// The power fails as soon as a write has succeeded despite an error, before anybody can cover its loss.
+    /// A stalled thread just goes on. After an error, the server soon restarts.
+    Usual,
+    /// The power fails as soon as a write has succeeded despite the fault, before anybody can cover its loss.
     PromptLoss,
     /// It fails much later, when the server has built on the call that has failed.
     LateLoss,
@@ -49,17 +43,19 @@ pub enum Sequel {
 }
 
 impl PlaceFault {
-    /// Returns whether it may lose nothing but the client's write that is open at its call.
-    pub fn needs_open_write(self) -> bool {
-        self.sequel == Sequel::PromptLoss || (self.action, self.position, self.sequel) == (Stall, Before, Sequel::Any)
+    /// Returns whether healthy peers would hide its damage, so that only a turn with lagging nodes can try it.
+    pub fn needs_lag(self, call: CallKind, cluster: &Cluster) -> bool {
+        let damages_one = self.action == Error && (call == CallKind::Read || self.sequel != Sequel::Usual);
+        cluster.can_lag() && (damages_one || self.sequel == Sequel::Restart)
     }
 
-    pub fn lane(self, class: Class) -> Lane {
-        match self.sequel {
-            Sequel::Any | Sequel::PromptLoss => Lane::Of(class),
-            Sequel::LateLoss => Lane::LateErrors,
-            Sequel::Restart => Lane::Races,
-        }
+    /// Returns whether lagging nodes can make its damage matter.
+    pub fn suits_lag(self) -> bool {
+        matches!(self.action, Kill | Crash | Error) || self.sequel == Sequel::Restart
+    }
+
+    pub fn side(self) -> Side {
+        if self.position == After { Side::After } else { Side::Before }
     }
 }
 
@@ -74,21 +70,29 @@ pub enum Position {
     Later,
 }
 
+/// Random values for the `choice` of a power failure. They cover all kinds of loss equally, and are short to type.
+const RANDOM_DISKS: Range<u32> = 16..1000;
+
+pub fn random_disk(draws: &mut Stream) -> u32 {
+    RANDOM_DISKS.start + draws.below(RANDOM_DISKS.len() as u64) as u32
+}
+
 pub const KEEPS_NOTHING: u32 = 0;
 const KEEPS_DATA: u32 = 1;
 const KEEPS_NAMES: u32 = 2;
 const KEEPS_ALL_BUT_ONE: u32 = 3;
 
-const fn fault(action: FailpointAction, position: Position) -> PlaceFault {
-    PlaceFault { action, position, disk: KEEPS_NOTHING, sequel: Sequel::Any }
+pub const fn fault(action: FailpointAction, position: Position) -> PlaceFault {
+    PlaceFault { action, position, disk: KEEPS_NOTHING, sequel: Sequel::Usual }
 }
 
-const fn loss(action: FailpointAction, position: Position, disk: u32) -> PlaceFault {
-    PlaceFault { action, position, disk, sequel: Sequel::Any }
+pub const fn loss(action: FailpointAction, position: Position, disk: u32) -> PlaceFault {
+    PlaceFault { action, position, disk, sequel: Sequel::Usual }
 }
 
 const PROMPT_ERROR: PlaceFault = PlaceFault { sequel: Sequel::PromptLoss, ..fault(Error, Before) };
 const LATE_ERROR: PlaceFault = PlaceFault { sequel: Sequel::LateLoss, ..fault(Error, Before) };
+const PROMPT_STALL: PlaceFault = PlaceFault { sequel: Sequel::PromptLoss, ..fault(Stall, Before) };
 const RACE: PlaceFault = PlaceFault { sequel: Sequel::Restart, ..fault(Stall, Before) };
 
 /// No class has more faults.
@@ -100,14 +104,14 @@ const AT_METADATA: &[PlaceFault] = &[
     loss(Crash, BeforeNextSync, KEEPS_NAMES),
     fault(Error, Before),
     fault(Kill, Before),
-    fault(Stall, Before),
+    PROMPT_STALL,
     loss(CrashAll, BeforeNextSync, KEEPS_ALL_BUT_ONE),
     RACE,
     LATE_ERROR,
 ];
 const AT_SYNC: &[PlaceFault] = &[
     fault(Kill, After),
-    fault(Stall, Before),
+    PROMPT_STALL,
     fault(Error, Before),
     loss(Crash, Before, KEEPS_ALL_BUT_ONE),
     PROMPT_ERROR,
@@ -115,15 +119,8 @@ const AT_SYNC: &[PlaceFault] = &[
     RACE,
     LATE_ERROR,
 ];
-const AT_WRITE: &[PlaceFault] = &[
-    fault(Error, Before),
-    fault(Stall, Before),
-    fault(Kill, After),
-    fault(Crash, Later),
-    PROMPT_ERROR,
-    RACE,
-    LATE_ERROR,
-];
+const AT_WRITE: &[PlaceFault] =
+    &[fault(Error, Before), PROMPT_STALL, fault(Kill, After), fault(Crash, Later), PROMPT_ERROR, RACE, LATE_ERROR];
 const AT_READ: &[PlaceFault] = &[fault(Error, Before)];
 /// A line of the log or a packet announces a new state, which a pause outdates.
 const AT_OUTPUT: &[PlaceFault] =
@@ -146,6 +143,17 @@ impl Class {
         matches!(self, Class::Metadata | Class::Sync | Class::Write)
     }
 
+    /// Servers have hundreds of places that log, and few that rename. So the faults of some classes wait for this many
+    /// faults of the others.
+    pub fn handicap(self) -> u32 {
+        match self {
+            Class::Metadata | Class::Sync => 0,
+            Class::Write => 1,
+            Class::Read => 3,
+            Class::Send | Class::Log => 5,
+        }
+    }
+
     /// Returns the faults that the cluster must survive, each with its rank among all faults of the class.
     pub fn faults(self, cluster: &Cluster) -> impl Iterator<Item = (usize, PlaceFault)> {
         let all = match self {
@@ -155,7 +163,7 @@ impl Class {
             Class::Read => AT_READ,
             Class::Log | Class::Send => AT_OUTPUT,
         };
-        let cuts_power = |fault: &PlaceFault| fault.action.is_power_failure() || fault.sequel == Sequel::PromptLoss;
+        let cuts_power = |fault: &PlaceFault| fault.action.is_power_failure() || *fault == PROMPT_ERROR;
         all.iter().copied().enumerate().filter(move |(_, fault)| cluster.is_durable || !cuts_power(fault))
     }
 }

@@ -40,7 +40,7 @@ fn layout(path: &str) -> impl Iterator<Item = Option<char>> {
 pub fn join_generated(Observed { calls, strikes, .. }: &mut Observed) {
     let mut all: SortedMap<PlaceId, Series> = SortedMap::new();
     for call in calls.iter() {
-        let Some(path) = &call.path else { continue };
+        let Some(path) = call.path() else { continue };
         let new = || Series { place: &call.place, paths: SortedSet::new() };
         all.entry(call.place.id).or_insert_with(new).paths.insert(path);
     }

@@ -1,19 +1,17 @@
-//! The faults of short runs. An *episode* is a chain of a few general steps, because nearly all failures in the field
-//! need at most three events (Yuan et al. 2014, "Simple Testing Can Prevent Most Critical Failures").
+//! The general faults that accompany strikes. An *episode* is a chain of a few steps, because nearly all failures in
+//! the field need at most three events (Yuan et al. 2014, "Simple Testing Can Prevent Most Critical Failures").
 
 use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM, Tenths};
-use super::mutation::{Mutation, end_of, start_of};
-use super::{MILLISECOND, in_millis};
+use super::in_millis;
 use crate::hunt::strategy::pick;
 use Begins::{After, During, Later};
 use Does::{Cut, Divide, KillAfterActions, LosePower, Pause, Reorder, Restart, SlowLinks, StallDisk};
 use Whom::{All, Follower, Leader, One, Others};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
-use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::config::LinkChange;
 use splitbrain_engine::faults::declared::{
-    self, Crash, Degrade, DiskStall, Fault, Hold, Kill, Length, Partition, Shape, Stop, Target, Unsynced,
+    self, Crash, Degrade, DiskStall, Fault, Hold, Kill, Partition, Shape, Stop, Target,
 };
 use splitbrain_engine::network::latency::{Latency, LogNormal};
 
@@ -21,8 +19,6 @@ use splitbrain_engine::network::latency::{Latency, LogNormal};
 const GAP: Tenths = 0..=20;
 /// Writes pile up on a stalled disk, but no timeout expires.
 const PILE_UP: Tenths = 2..=10;
-/// The number of timeouts for which a fault that reacts to actions waits for some.
-const REACTION_TIMEOUTS: u64 = 6;
 /// For reordering: the longest run, the median delay, and the factor from that to the 99th percentile.
 const REORDER_TIMEOUTS_MAX: u64 = 100;
 const TYPICAL_DELAY: Tenths = 3..=12;
@@ -50,7 +46,7 @@ enum Does {
     Reorder,
     /// A partition of any shape.
     Divide,
-    /// Much of the work of an action follows its answer.
+    /// Only the coverage of earlier releases has this.
     KillAfterActions,
 }
 
@@ -79,20 +75,24 @@ enum Begins {
     Later,
 }
 
+/// Returns whether steps do more than restart nodes. They then take long, and can lead to rare places.
+pub fn are_costly(steps: &[Step]) -> bool {
+    steps.iter().any(|step| !matches!(step.does, Restart | LosePower))
+}
+
 const fn step(does: Does, on: Whom, begins: Begins) -> Step {
     Step { does, on, begins }
 }
 
 /// A race between messages needs no other fault.
-pub const REORDERING: Step = step(Reorder, All, Later);
+const REORDERING: Step = step(Reorder, All, Later);
+
+/// It leads to the places of a recovery.
+pub const RESTART: Step = step(Restart, One, After);
 
 /// The steps that a hunt first tries alone.
-const ALONE: [Step; 4] = [
-    step(LosePower, All, Later),
-    step(Restart, Leader, Later),
-    step(KillAfterActions, All, Later),
-    step(StallDisk, Leader, Later),
-];
+const ALONE: [Step; 4] =
+    [step(LosePower, All, Later), step(Restart, Leader, Later), step(StallDisk, Leader, Later), REORDERING];
 /// The steps that make nodes differ in what they know. It then tries each with the restarts that make them forget,
 /// and alone, because a restart can also end a wrong belief.
 const HINDRANCES: [(Does, Whom); 7] = [
@@ -106,25 +106,12 @@ const HINDRANCES: [(Does, Whom); 7] = [
 ];
 
 // The shares in random episodes.
+const REORDERING_ONE_IN: u64 = 6;
 const LENGTHS: [usize; 5] = [1, 2, 2, 3, 3];
-const DOINGS: [Does; 17] = [
-    Restart,
-    Restart,
-    Restart,
-    Restart,
-    Restart,
-    LosePower,
-    Cut,
-    Cut,
-    Cut,
-    Cut,
-    Divide,
-    Pause,
-    StallDisk,
-    StallDisk,
-    SlowLinks,
-    Reorder,
-    KillAfterActions,
+#[rustfmt::skip]
+const DOINGS: [Does; 16] = [
+    Restart, Restart, Restart, Restart, Restart, LosePower, Cut, Cut, Cut, Cut, Divide, Pause, StallDisk, StallDisk,
+    SlowLinks, Reorder,
 ];
 const TARGETS: [Whom; 8] = [Leader, Leader, Leader, One, One, Others, Follower, All];
 const BEGINNINGS: [Begins; 5] = [During, During, After, After, Later];
@@ -141,19 +128,12 @@ const SHUTDOWNS: [Shutdown; 5] =
     [Shutdown::PowerFailure, Shutdown::PowerFailure, Shutdown::Stop, Shutdown::Kill, Shutdown::Kill];
 
 /// How the faults of a step are drawn.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Form {
-    /// A cut blocks both directions, and reads follow a restart of all nodes. That does the most visible damage, so a
-    /// first try does not leave it to chance.
+    /// A cut blocks both directions. That does the most visible damage, so a first try does not leave it to chance.
     Plain,
+    #[default]
     Varied,
-}
-
-impl Form {
-    /// The first option is the plain one.
-    fn pick<T: Copy>(self, options: &[T], draws: &mut Stream) -> T {
-        if self == Form::Plain { options[0] } else { pick(options, draws) }
-    }
 }
 
 /// A step with its times.
@@ -165,7 +145,7 @@ struct Timed {
 }
 
 impl Cluster {
-    /// Returns the episodes that a hunt tries before it draws any. The first has no step.
+    /// Returns the episodes that a hunt tries before it draws any.
     pub fn first_episodes(&self) -> Vec<Vec<Step>> {
         let restart = |on: Whom, turn: usize| match turn % 3 {
             0 => step(Restart, if on == One { Others } else { Follower }, During),
@@ -177,7 +157,7 @@ impl Cluster {
         let pairs = |round| HINDRANCES.into_iter().enumerate().map(move |it| pair(round, it));
         let alone = HINDRANCES.map(|(does, on)| vec![step(does, on, Later)]);
 
-        let mut episodes = vec![Vec::new()];
+        let mut episodes = Vec::new();
         for episode in
             ALONE.into_iter().map(|step| vec![step]).chain(pairs(0)).chain(pairs(1)).chain(alone).chain(pairs(2))
         {
@@ -188,6 +168,9 @@ impl Cluster {
     }
 
     pub fn random_episode(&self, draws: &mut Stream) -> Vec<Step> {
+        if self.nodes > 1 && draws.below(REORDERING_ONE_IN) == 0 {
+            return vec![REORDERING];
+        }
         (0..pick(&LENGTHS, draws)).map(|_| self.random_step(draws)).collect()
     }
 
@@ -201,10 +184,10 @@ impl Cluster {
     }
 
     /// Returns what a step means for this cluster, if anything.
-    fn fitted(&self, step: Step) -> Option<Step> {
+    pub fn fitted(&self, step: Step) -> Option<Step> {
         let is_alone = self.nodes == 1;
         let on = match (step.does, step.on) {
-            (SlowLinks | Reorder | Divide | KillAfterActions, _) => All,
+            (SlowLinks | Reorder | Divide, _) => All,
             (_, Others | Follower) if is_alone => return None,
             _ if is_alone => One,
             (_, Leader) if !self.has_leaders => One,
@@ -215,39 +198,18 @@ impl Cluster {
         let fits = match step.does {
             Cut | SlowLinks | Reorder | Divide => !is_alone,
             LosePower => self.is_durable,
-            KillAfterActions => self.has_actions,
+            KillAfterActions => false,
             Pause | StallDisk | Restart => true,
         };
         fits.then_some(Step { on, ..step })
     }
 
-    /// Draws the times and the targets of an episode.
-    pub fn short_run(&self, steps: Vec<Step>, form: Form, draws: &mut Stream) -> Mutation {
-        let first = in_millis(self.start_up.unwrap_or(self.timeout) + self.timeout);
-        let timed = self.times(&steps, first, draws);
-
+    /// Draws the times and the targets of an episode that begins at `first`.
+    pub fn episode(&self, steps: &[Step], first: Nanos, form: Form, draws: &mut Stream) -> Vec<Fault> {
+        let timed = self.times(steps, first, draws);
         let one = NodeId::new(draws.below(self.nodes.into()) as u32);
         let previous = [None].into_iter().chain(steps.iter().map(|step| Some(step.does)));
-        let mut faults =
-            Vec::from_iter(timed.iter().zip(previous).map(|(it, last)| self.fault(*it, last, one, form, draws)));
-
-        // If all servers forget something, clients must read before they write again.
-        let end = timed.iter().map(|it| it.at + it.length).fold(first, Nanos::max);
-        let restarts_all = |step: Step| matches!(step.does, Restart | LosePower) && (step.on == All || self.nodes == 1);
-        let last = timed.last().filter(|last| restarts_all(last.step) && last.at + last.length == end);
-        let last = last.filter(|_| form.pick(&[true, true, false], draws));
-        let length = last.map_or(end + self.aftermath(), |last| last.at + MILLISECOND);
-
-        // The end repairs all faults. A branch goes on, and finds the same recovery only if they end by themselves.
-        for fault in faults.iter_mut().filter(|fault| self.fixed_length.is_none() && end_of(fault) > length) {
-            *fault = fault.clone().lasting(length.saturating_sub(start_of(fault)));
-        }
-
-        // A fault after the end that the user has set would never occur.
-        if let Some(fixed) = self.fixed_length.filter(|fixed| faults.iter().any(|fault| start_of(fault) >= *fixed)) {
-            faults = faults.into_iter().map(|fault| compressed(fault, length, fixed)).collect();
-        }
-        Mutation { length, faults, steps, reads_first: last.is_some(), ..Mutation::default() }
+        timed.iter().zip(previous).map(|(it, last)| self.fault(*it, last, one, form, draws)).collect()
     }
 
     fn times(&self, steps: &[Step], first: Nanos, draws: &mut Stream) -> Vec<Timed> {
@@ -263,8 +225,7 @@ impl Cluster {
                 Reorder if steps.len() == 1 => {
                     in_millis(self.written_length.clamp(long, self.timeout * REORDER_TIMEOUTS_MAX))
                 }
-                StallDisk | Reorder => long,
-                KillAfterActions => self.timeout * REACTION_TIMEOUTS,
+                StallDisk | Reorder | KillAfterActions => long,
             };
 
             // A node that is down cannot fail.
@@ -275,7 +236,7 @@ impl Cluster {
                 if step.begins == During && is_fixed && all.last().is_some_and(is_down) { After } else { step.begins };
 
             let at = match (all.last_mut(), begins) {
-                (None, _) => first + self.time(GAP, draws),
+                (None, _) => first,
                 (Some(previous), Later) => previous.at + self.time(GAP, draws),
                 (Some(previous), After) => previous.at + previous.length + self.time(CATCH_UP, draws),
                 (Some(previous), During) => {
@@ -307,18 +268,19 @@ impl Cluster {
         let fault = match step.does {
             Cut => {
                 let shapes = [Shape::Isolate, Shape::Isolate, Shape::Isolate, Shape::OneWayIn, Shape::OneWayOut];
-                Partition::new(form.pick(&shapes, draws)(target)).into()
+                let shape = if form == Form::Plain { Shape::Isolate } else { pick(&shapes, draws) };
+                Partition::new(shape(target)).into()
             }
             Pause => declared::Pause::new().on(target),
             StallDisk => DiskStall::new().on(target),
             Restart => match pick(&SHUTDOWNS, draws) {
                 // Only a power failure loses what a stalled disk has not written.
                 _ if self.is_durable && (last, step.begins) == (Some(StallDisk), During) => Crash::new().on(target),
-                Shutdown::PowerFailure if self.is_durable => power_failure(target),
-                Shutdown::PowerFailure | Shutdown::Kill => Kill::new().on(target),
+                Shutdown::PowerFailure => self.power_failure(target),
+                Shutdown::Kill => Kill::new().on(target),
                 Shutdown::Stop => Stop::new().on(target),
             },
-            LosePower => power_failure(target),
+            LosePower => self.power_failure(target),
             SlowLinks => with_latency(Latency::Uniform(Span::new(Nanos::ZERO, self.time(BRIEF, draws)))),
             // Nobody knows the timers of the servers, and a packet must be later than all its repetitions. So the
             // delays spread over several orders of magnitude.
@@ -327,12 +289,7 @@ impl Cluster {
                 with_latency(Latency::LogNormal(LogNormal { median, p99: median * SPREAD_OF_DELAYS, max }))
             }
             Divide => pick(&[Fault::from(Partition::new(Shape::Any)), Fault::from(Hold::new(Shape::Any))], draws),
-            KillAfterActions => {
-                let mut kill = Kill::new().on(Target::Emitter).lasting(self.time(BRIEF, draws));
-                kill.timing.whenever = Some(Pattern { fact: "Acted".to_owned(), fields: Vec::new(), times: 1 });
-                kill.timing.after = Some(Span::new(Nanos::ZERO, self.time(AT_ONCE, draws)));
-                return kill;
-            }
+            KillAfterActions => unreachable!("it fits no cluster"),
         };
         fault.at(at).lasting(length)
     }
@@ -342,19 +299,6 @@ fn with_latency(latency: Latency) -> Fault {
     Degrade::new(LinkChange { latency: Some(latency), ..LinkChange::default() }).into()
 }
 
-/// Moves a fault from a run of one length to the same part of a shorter run.
-fn compressed(fault: Fault, from: Nanos, to: Nanos) -> Fault {
-    let scale = |time: Span| in_millis(Nanos((u128::from(time.max.0) * u128::from(to.0) / u128::from(from.0)) as u64));
-    match (fault.timing.at, fault.timing.length) {
-        (Some(at), Some(Length::For(length))) => fault.at(scale(at)).lasting(scale(length).max(MILLISECOND)),
-        _ => fault,
-    }
-}
-
 pub fn all_but(spared: &[NodeId], nodes: u32) -> Target {
     Target::of_nodes(NodeId::all(nodes).filter(|node| !spared.contains(node)).collect()).expect("a node is left")
-}
-
-pub fn power_failure(target: Target) -> Fault {
-    Crash::new().unsynced(Unsynced::Any).on(target)
 }

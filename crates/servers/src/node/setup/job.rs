@@ -24,7 +24,8 @@ pub struct Job {
 impl Job {
     /// Returns the end of a sentence about the node.
     pub fn failure(&self, how: &str) -> String {
-        format!("cannot be set up: `{}` {how}{}{}", self.key, self.process.log.excerpt(), self.process.stack())
+        let (refused, log) = (self.process.supervisor.refusals().clause(), self.process.log.excerpt());
+        format!("cannot be set up: `{}` {how}{refused}{log}{}", self.key, self.process.stack())
     }
 }
 
