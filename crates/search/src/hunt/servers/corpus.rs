@@ -33,11 +33,17 @@ pub struct Pair {
 }
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
-#[serde(into = "[u16; 2]")]
+#[serde(from = "[u16; 2]", into = "[u16; 2]")]
 pub struct Tries {
     pub struck: u16,
     /// The number of turns that have waited for it in vain.
     pub missed: u16,
+}
+
+impl From<[u16; 2]> for Tries {
+    fn from([struck, missed]: [u16; 2]) -> Self {
+        Tries { struck, missed }
+    }
 }
 
 impl From<Tries> for [u16; 2] {

@@ -70,3 +70,15 @@ impl CoveredByServers {
         self.places.iter_mut().for_each(|place| place.is_outdated = true);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tries_of_a_place_are_read_as_they_are_written() {
+        let tries: Vec<Tries> = splitbrain_scenario::json_of("[[2,1],[0,0]]").unwrap();
+        assert_eq!((tries[0].struck, tries[0].missed), (2, 1));
+        assert_eq!(serde_json::to_string(&tries).unwrap(), "[[2,1],[0,0]]");
+    }
+}
