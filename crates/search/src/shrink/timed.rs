@@ -75,6 +75,7 @@ pub fn shrink_timed(
         }
     }
     while shrinker.remove_lucky_fault() {}
+    shrinker.keep_named_operations();
     while shrinker.remove_lucky_operation() {}
     shrinker.prolong_one_fault();
     shrinker.join_clients();
@@ -111,16 +112,19 @@ impl Shrinker<'_> {
         self.attempt(vec![self.changed(change)]);
     }
 
+    fn record(&self) -> Option<Recording> {
+        (self.load)(&self.best.file)?.run(self.best.seed(), true).recording
+    }
+
     /// Replaces the faults and the workload with what they have done in this run.
     fn freeze(&mut self) {
-        let ready = (self.load)(&self.best.file);
-        let Some(recording) = ready.and_then(|ready| ready.run(self.best.seed(), true).recording) else { return };
+        let Some(recording) = self.record() else { return };
         let exact = self.changed(|file| {
             (file.faults, file.failures, file.plan) = (recording.faults.clone(), Default::default(), None);
         });
 
         // Only the operations that clients repeat after the faults show a stall.
-        let mut scripts = if self.best.reason.is_stall() { Vec::new() } else { self.scripts(&recording) };
+        let mut scripts = if self.best.reason.is_stall() { Vec::new() } else { self.scripts(&recording).into() };
         scripts.push(exact.workload.script.clone());
         let mut files = Vec::new();
         for script in scripts {
@@ -141,7 +145,7 @@ impl Shrinker<'_> {
     }
 
     /// Returns ever longer scripts. The operations that the evidence names are often enough, or those on their keys.
-    fn scripts(&self, recording: &Recording) -> Vec<Option<Vec<String>>> {
+    fn scripts(&self, recording: &Recording) -> [Option<Vec<String>>; 4] {
         let all = operations(recording);
         let words: Vec<&str> = self.best.evidence.split([' ', ':', ';', ',', '(', ')']).collect();
         let is_named = |asked: &Asked| words.contains(&asked.request.to_string().as_str());
@@ -149,7 +153,7 @@ impl Shrinker<'_> {
 
         let line = |asked: &Asked| format!("{} {} {} {}", asked.at, asked.request.client, asked.node, asked.op);
         let filters: [&dyn Fn(&Asked) -> bool; 4] = [&|_| false, &is_named, &is_related, &|_| true];
-        filters.map(|is_kept| Some(all.iter().filter(|asked| is_kept(asked)).map(line).collect())).into()
+        filters.map(|is_kept| Some(all.iter().filter(|asked| is_kept(asked)).map(line).collect()))
     }
 
     /// Removes everything after the failure.
@@ -223,6 +227,17 @@ impl Shrinker<'_> {
         let without = |place: usize| self.changed(|file| _ = file.faults.remove(place));
         let files: Vec<ScenarioFile> = (0..count).map(without).collect();
         (2..=FEW_FAULTS).contains(&count) && self.attempt(self.with_other_seeds(&files, OTHER_SEEDS / 2)).is_some()
+    }
+
+    /// Tries the operations of the evidence alone. All others may only have shifted the draws of a crash.
+    fn keep_named_operations(&mut self) {
+        if self.best.file.workload.script.as_ref().is_none_or(|script| script.len() < FEW_OPERATIONS.end) {
+            return;
+        }
+        let Some(recording) = self.record() else { return };
+        let [_, named, ..] = self.scripts(&recording);
+        let alone = self.changed(|file| file.workload.script = named);
+        self.attempt(self.with_other_seeds(&[alone], OTHER_SEEDS));
     }
 
     /// Removes one of a few operations that only shifts the draws that decide what survives a crash.
