@@ -39,7 +39,7 @@ mod strategy;
 mod walks;
 
 pub use candidates::{Candidate, ForServers, candidates};
-pub use cause::{Cause, FailureKind};
+pub use cause::{Cause, FailureKind, are_losses};
 pub use covered::{Covered, LatestHunt};
 pub use filed::{Filed, Standing};
 pub use opening::EXPLORE;

@@ -19,7 +19,7 @@ const OF_LOST_WRITES: [&str; 8] = [
 ];
 
 /// Returns whether failures of two checks can be one lost write.
-pub(super) fn are_losses(one: &str, other: &str) -> bool {
+pub fn are_losses(one: &str, other: &str) -> bool {
     OF_LOST_WRITES.contains(&one) && OF_LOST_WRITES.contains(&other)
 }
 

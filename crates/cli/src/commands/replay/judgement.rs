@@ -8,7 +8,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::{command_on, quoted};
 use splitbrain_report::table::{count, number};
 use splitbrain_scenario::{Finished, Scenario};
-use splitbrain_search::hunt::{FailureKind, Hunt, Nearby, PlaceCount};
+use splitbrain_search::hunt::{FailureKind, Hunt, Nearby, PlaceCount, are_losses};
 use splitbrain_search::replay::{Findings, Found, Stored, Surroundings};
 use std::collections::BTreeSet;
 
@@ -66,7 +66,11 @@ pub fn judge(
     let (answer, state, why) = match (&findings.failure, findings.doubt()) {
         (Some(found), _) if found.kind.reason.check != stored.check => {
             let why = format!("{}: {}", found.kind.reason.check, found.evidence);
-            let is_same_loss = recorded.as_ref().is_some_and(|recorded| recorded.accounts_for(found));
+            let is_same_loss = match &recorded {
+                Some(recorded) => recorded.accounts_for(found),
+                // A scenario has no cause that could tell two losses apart.
+                None => stored.ready.kind().has_places && are_losses(&found.kind.reason.check, stored.check),
+            };
             let state = if is_same_loss { "still fails" } else { "fails differently" };
             (Answer::StillFails, state, vec![why, in_run(found, stored)])
         }
