@@ -72,7 +72,8 @@ impl HashRing {
         let member = cx.config().member(node);
         planted!(cx, Bug::CollisionOverwrites if mistakes::collides(placement, member) =>
             mistakes::vacate(placement, member));
-        planted!(cx, Bug::LabelWithoutSeparator => return mistakes::join_by_label(placement, member, cx.config()));
+        planted!(cx, Bug::LabelWithoutSeparator if mistakes::shares_a_label(placement, member, cx.config()) =>
+            return mistakes::join_by_label(placement, member, cx.config()));
         placement.join(member);
     }
 

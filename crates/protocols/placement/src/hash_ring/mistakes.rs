@@ -2,7 +2,7 @@
 
 use crate::families::placement::{Rules, Scheme};
 use crate::hash_ring::{Config, HashRing};
-use crate::parts::placement::{Member, Placed, Salt, hash};
+use crate::parts::placement::{Member, Placed, Salt};
 use splitbrain_core::node::{Context, NodeId};
 
 impl HashRing {
@@ -65,9 +65,26 @@ pub(super) fn vacate(placed: &mut Placed, member: Member) {
     ring.tokens_of(member).for_each(|token| ring.vacate(token));
 }
 
-/// Hashes labels such as `n111`, for both `n1` with 11 and `n11` with 1.
+/// Returns the point of an earlier node that has the same label without a separator: `n111` is both `n1` with 11 and
+/// `n11` with 1.
+fn namesake(member: Member, number: u32, config: &Config) -> Option<(Member, u32)> {
+    let label = format!("{}{number}", member.node);
+    NodeId::all(member.node.index() as u32).find_map(|node| {
+        let (other, rest) = (config.member(node), label.strip_prefix(&node.to_string())?);
+        let number = rest.parse().ok().filter(|_| !rest.starts_with('0'))?;
+        (number < config.virtual_nodes.saturating_mul(other.weight)).then_some((other, number))
+    })
+}
+
+pub(super) fn shares_a_label(placed: &Placed, member: Member, config: &Config) -> bool {
+    let mut numbers = 0..config.virtual_nodes.saturating_mul(member.weight);
+    matches!(placed, Placed::Ring(_)) && numbers.any(|number| namesake(member, number, config).is_some())
+}
+
+/// Gives equal labels the same token. All other tokens stay, so that only a collision can show the mistake.
 pub(super) fn join_by_label(placed: &mut Placed, member: Member, config: &Config) {
     let Placed::Ring(ring) = placed else { return placed.join(member) };
-    let token = |number: u32| hash(format!("{}{number}", member.node).as_bytes()) >> (64 - config.hash_bits);
-    ring.join_at(member, (0..config.virtual_nodes.saturating_mul(member.weight)).map(token));
+    let shared = |number| namesake(member, number, config).and_then(|(other, n)| ring.tokens_of(other).nth(n as usize));
+    let tokens = Vec::from_iter(ring.tokens_of(member).zip(0..).map(|(own, number)| shared(number).unwrap_or(own)));
+    ring.join_at(member, tokens);
 }
