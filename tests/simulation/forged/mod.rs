@@ -187,7 +187,11 @@ fn completeness() -> Vec<Case<ReplicatedLog>> {
     late.extend(replicate(&[1, 2], 0, &[asked(1)]));
     late.push(step(1, [commits(1, 1, 1)]));
     vec![
-        Case::new("leader-completeness", &["n3", "t2", "i1", "t1", "ends at i0"], after_committed(election(2, 3, &[]))),
+        Case::new(
+            "leader-completeness",
+            &["n3", "t2", "i1", "t1", "its log is empty"],
+            after_committed(election(2, 3, &[])),
+        ),
         Case::new(
             "leader-completeness",
             &["n3", "t4", "i1", "t1", "its own entry there is from t3"],

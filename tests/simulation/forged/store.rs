@@ -158,7 +158,7 @@ fn copies() -> Vec<Case<ReplicatedStore>> {
         ),
         Case::new(
             "acknowledged-is-durable",
-            &["n1, n2", "k1", "only these have it: n1", "c2#1", "2 of the owners"],
+            &["n1, n2", "k1", "only n1 has it", "c2#1", "2 of the owners"],
             after_acknowledged([
                 line("request n3 c2#1 put k1 6"),
                 step(1, [stores(&[first, second])]),
@@ -168,24 +168,20 @@ fn copies() -> Vec<Case<ReplicatedStore>> {
         // The write is on two nodes, but one of them is not an owner.
         Case::new(
             "acknowledged-is-durable",
-            &["only these have it: n1", "c2#1"],
+            &["only n1 has it", "c2#1"],
             after_acknowledged([
                 line("request n3 c2#1 delete k1"),
                 step(1, [stores(&[first, second])]),
                 step(3, [stores(&[first, second]), written(second)]),
             ]),
         ),
-        Case::new("handed-over-whole", &["p1", "v3", "n1, n3", "only these have it: n1", "c1#1"], moved(vec![])),
+        Case::new("handed-over-whole", &["p1", "v3", "n1, n3", "only n1 has it", "c1#1"], moved(vec![])),
         // The new owner lacks the acknowledged write.
-        Case::new("handed-over-whole", &["only these have it: n1", "c1#1"], moved(vec![stores(&[])])),
+        Case::new("handed-over-whole", &["only n1 has it", "c1#1"], moved(vec![stores(&[])])),
+        Case::new("no-lost-key", &["n2 dropped", "only n1 has it", "c1#1"], after_acknowledged([step(2, [drops()])])),
         Case::new(
             "no-lost-key",
-            &["n2 dropped", "only these have it: n1", "c1#1"],
-            after_acknowledged([step(2, [drops()])]),
-        ),
-        Case::new(
-            "no-lost-key",
-            &["n2 dropped", "only these have it: n1"],
+            &["n2 dropped", "only n1 has it"],
             after_acknowledged([
                 step(1, [adopts(2, &[1, 2], &[1, 3])]),
                 step(3, [stores(&[first])]),

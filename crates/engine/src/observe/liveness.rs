@@ -313,7 +313,8 @@ impl LivenessMonitor {
             Some((leader, since)) => format!(" and {leader} had led since {}", since.rounded()),
             None => String::new(),
         };
-        format!("although {who} had been up and connected since {}{led}", period.since.rounded())
+        let since = if period.since == Nanos::ZERO { "the start".to_owned() } else { period.since.rounded() };
+        format!("although {who} had been up and connected since {since}{led}")
     }
 
     #[cold]

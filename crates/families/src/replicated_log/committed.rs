@@ -167,8 +167,8 @@ impl Committed {
             Ok(())
         } else {
             Err(format!(
-                "{node} took {index} of {entry_term} for committed while {holders} of {nodes} disks held it, not \
-                 {needed}"
+                "{node} considers {index} of {entry_term} committed, but only {holders} of {nodes} disks hold it; it \
+                 needs {needed}"
             ))
         })
     }
@@ -339,6 +339,7 @@ fn has(
     let what = match logs.term_at(leader, index) {
         Some(held) if held == entry_term => return Ok(()),
         Some(held) => format!("its own entry there is from {held}"),
+        None if logs.last(leader) == Index(0) => "its log is empty".to_owned(),
         None => format!("its log ends at {}", logs.last(leader)),
     };
     Err(format!("{leader} leads {leads}, but it lacks {index} of {entry_term}, which was committed in {since}: {what}"))

@@ -117,7 +117,7 @@ impl fmt::Display for Configuration {
             write!(f, " and {}", self.joining)?;
         }
         if !self.learners.is_empty() {
-            write!(f, " teaching {}", self.learners)?;
+            write!(f, " with the learners {}", self.learners)?;
         }
         Ok(())
     }
@@ -152,7 +152,7 @@ mod tests {
         assert!(decide(&[1, 3, 4]) && decide(&[2, 3, 5]) && decide(&[1, 2, 4, 5]));
         assert!(!decide(&[1, 2, 3]) && !decide(&[3, 4, 5]) && !decide(&[1, 2, 6]));
         assert!(joint.votes(NodeId::new(4)) && !joint.votes(NodeId::new(5)));
-        assert_eq!(joint.to_string(), "{n1,n2,n3} and {n3,n4,n5} teaching {n6}");
+        assert_eq!(joint.to_string(), "{n1,n2,n3} and {n3,n4,n5} with the learners {n6}");
         assert!(!Configuration::default().is_quorum(|_| true));
     }
 }

@@ -292,8 +292,8 @@ impl LogOracle {
         if kept {
             let matching = match self.logs.term_at(node, index) {
                 Some(term) if term != entry_term && before > index => Err(format!(
-                    "{node} kept its log behind {index}, where it had an entry of {term}, and the snapshot has one of \
-                     {entry_term}"
+                    "{node} kept its log behind {index}, although its own entry there is from {term}, and that of the \
+                     snapshot from {entry_term}"
                 )),
                 Some(_) | None => Ok(()),
             };

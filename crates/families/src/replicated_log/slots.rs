@@ -191,8 +191,8 @@ impl Slots {
             return Some(Ok(()));
         }
         Some(Err(format!(
-            "{node} accepted {entry} at {index} while slots are chosen up to {chosen}: members change {after} slots \
-             behind, so it is not known who decides there"
+            "{node} accepted {entry} at {index}, although it is not known who decides there: the log is chosen only up \
+             to {chosen}, and a change of members takes effect {after} slots later"
         )))
     }
 

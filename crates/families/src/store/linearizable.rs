@@ -198,7 +198,7 @@ pub(super) fn end_of(history: &[StoreEvent], invoked: usize) -> Option<usize> {
 
 /// Describes an operation, as in `c1#4 get k2: [5] (1.25s to 1.26s)`. If no time passes in the history, as after
 /// shrinking, the numbers of its calls and returns show their order instead: `(event 3 to event 4)`.
-pub(super) fn words(history: &[StoreEvent], invoked: usize) -> String {
+fn words(history: &[StoreEvent], invoked: usize) -> String {
     let has_times = history.first().map(|first| first.time) != history.last().map(|last| last.time);
     let when = |index: usize| match has_times {
         true => history[index].time.rounded().to_string(),

@@ -16,7 +16,7 @@
 //! [`splitbrain_consistency::weak`] checks the same condition for histories without repeated values, as staleness of 0
 //! versions.
 
-use crate::store::linearizable::{end_of, words};
+use crate::store::linearizable::end_of;
 use crate::store::{Element, Key, Op, Reply};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Family, SortedMap};
@@ -61,7 +61,8 @@ impl Regularity {
     pub fn verdict(self) -> Result<(), Failure> {
         let Some((why, last)) = self.evidence else { return Ok(()) };
         let (stale, reads) = (self.stale.len(), self.reads);
-        Err(Failure::Violated(format!("{why}; {stale} of {reads} reads are stale"), last))
+        let others = if stale > 1 { format!("; {stale} of {reads} reads are stale") } else { String::new() };
+        Err(Failure::Violated(why + &others, last))
     }
 }
 
@@ -177,21 +178,24 @@ fn evidence_of(
     writes: &Writes,
     last: Option<Write>,
 ) -> String {
-    let read = words(history, call);
+    let (request, key) = (history[call].request, history[call].op.key());
+    let read = format!("{request} read {} from {key}", value.map_or("nothing".to_owned(), |value| value.to_string()));
+    let writer = |write: &Write| history[write.call].request;
+    let done = |write: &Write| match write.value {
+        Some(value) => format!("{} had written {value}", writer(write)),
+        None => format!("{} had deleted it", writer(write)),
+    };
+
     let of_value = writes.by_value.get(&value).map_or(&[][..], Vec::as_slice);
     let before = of_value.iter().rfind(|write| write.call < ret);
     let later = of_value.first().filter(|_| value.is_some());
     match (before, later, last) {
-        (Some(write), _, Some(last)) => format!(
-            "{read}, but {} had overwritten {} and returned before the read",
-            words(history, last.call),
-            words(history, write.call)
-        ),
-        (Some(_), _, None) => unreachable!("a write that nothing overwrote explains the read"),
-        (None, Some(write), _) => format!("{read}, but {} was requested only later", words(history, write.call)),
-        (None, None, Some(last)) if value.is_none() => {
-            format!("{read}, but {} had returned before the read", words(history, last.call))
+        (Some(write), _, Some(last)) => {
+            format!("{read}, but {} before the read began; the old value is from {}", done(&last), writer(write))
         }
+        (Some(_), _, None) => unreachable!("a write that nothing overwrote explains the read"),
+        (None, Some(write), _) => format!("{read}, but {} began to write that only later", writer(write)),
+        (None, None, Some(last)) if value.is_none() => format!("{read}, but {} before the read began", done(&last)),
         (None, None, _) => format!("{read}, but no client has written that value"),
     }
 }
@@ -261,7 +265,7 @@ mod tests {
             let judged = regular(&history(&with(stale)));
             assert_eq!((judged.reads, judged.stale.as_slice()), (1, &[4][..]));
             let Err(Failure::Violated(evidence, 5)) = judged.verdict() else { panic!("{stale:?} is stale") };
-            assert!(evidence.contains("put k1 2") && evidence.contains("1 of 1"), "{evidence}");
+            assert!(evidence.contains("had written 2 before the read began"), "{evidence}");
         }
         assert!(!is_regular(&with(&[3])), "nobody wrote that");
     }
@@ -281,7 +285,7 @@ mod tests {
         let Err(Failure::Violated(evidence, _)) = regular(&history(&[&first[..], &later].concat())).verdict() else {
             panic!("neither beside another write")
         };
-        assert!(evidence.contains("requested only later"), "{evidence}");
+        assert!(evidence.contains("began to write that only later"), "{evidence}");
     }
 
     #[test]

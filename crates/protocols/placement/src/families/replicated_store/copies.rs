@@ -130,11 +130,14 @@ impl Copies {
         }
         let holders: Vec<String> = nodes.iter().filter(has).map(NodeId::to_string).collect();
         let owners: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-        let holders = if holders.is_empty() { "no node".to_owned() } else { holders.join(", ") };
+        let holders = match &holders[..] {
+            [] => "none has".to_owned(),
+            [one] => format!("only {one} has"),
+            several => format!("only {} have", several.join(", ")),
+        };
         let owners = owners.join(", ");
         Err(format!(
-            "{least} of the owners of {key} ({owners}) must have the acknowledged write {write}, but only these have \
-             it: {holders}"
+            "{least} of the owners of {key} ({owners}) must have the acknowledged write {write}, but {holders} it"
         ))
     }
 
