@@ -29,8 +29,12 @@ macro_rules! planted {
     (@in $bugs:expr, Bug::$bug:ident => let $name:ident = $wrong:expr) => {
         let $name = if $bugs.iter().any(|bug| *bug == super::Bug::$bug) {
             let wrong = $wrong;
-            $bugs.makes_if(super::Bug::$bug, || wrong != $name);
-            wrong
+            if $bugs.makes_if(super::Bug::$bug, || wrong != $name) {
+                wrong
+            } else {
+                $crate::node::correction::note(stringify!($name), &wrong, &$name);
+                $name
+            }
         } else {
             $name
         };

@@ -46,6 +46,10 @@ pub struct Harness {
     pub peers: Vec<Vec<NodeId>>,
     /// The nodes that facts and violations call by another name, such as `s2`.
     pub aliases: Vec<(NodeId, String)>,
+    /// The letters of short names, each with the noun that reports use instead: `t3` is term 3. With `None`, reports
+    /// leave all texts of the protocol as they are.
+    #[doc(hidden)]
+    pub notation: Option<&'static [(char, &'static str)]>,
     /// A key of `config` that plans an action, and its time. Splitbrain warns if the run is too short for it.
     pub planned: Option<(&'static str, Nanos)>,
     /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.

@@ -19,6 +19,8 @@ pub mod actor;
 mod amount;
 mod choices;
 mod context;
+#[doc(hidden)]
+pub mod correction;
 mod deprecated;
 mod digest;
 #[doc(hidden)]

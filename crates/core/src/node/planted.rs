@@ -94,7 +94,7 @@ impl<B: Copy + PartialEq> Bugs<B> {
     #[inline]
     pub fn makes_if(&self, bug: B, differs: impl FnOnce() -> bool) -> bool {
         match self.planted.iter().find(|(planted, _)| *planted == bug) {
-            Some((_, acted)) if differs() => {
+            Some((_, acted)) if !super::correction::is_correct() && differs() => {
                 acted.fetch_add(1, Ordering::Relaxed);
                 true
             }

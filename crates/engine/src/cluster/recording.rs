@@ -8,7 +8,7 @@ use crate::observe::trace::{FaultNote, Recording, TraceEvent};
 use splitbrain_core::node::external::FileChange;
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::{BugCount, NodeId, Outcome, RequestId};
+use splitbrain_core::node::{BugCount, NodeId, Outcome, RequestId, correction};
 use splitbrain_core::spec::family::Leadership;
 use std::fmt::{Debug, Display};
 
@@ -26,6 +26,7 @@ impl Cluster {
             let what = what(recording);
             self.running = before;
             recording.add(self.now, self.steps, node, what);
+            correction::on_step(self.steps);
         }
     }
 
@@ -126,6 +127,9 @@ impl Cluster {
         let before = std::mem::replace(&mut self.running, Running::Node);
         let name = name.filter(|_| due.is_some()).map(|name| recording.text_of(name));
         self.running = before;
+        if let Some(name) = name.as_ref().filter(|_| recording.wants_words) {
+            recording.timers_set.push((recording.line_count(), name.clone()));
+        }
         recording.picture_now().timer(id, timer.0, name, self.now, due);
     }
 

@@ -75,6 +75,8 @@ pub struct Recording {
     pub bugs_acted: Vec<(usize, u64)>,
     /// What programs have done to their files, each after the index of its event.
     pub file_changes: Vec<(usize, FileChange)>,
+    /// The debug text of each timer that was set, after the number of earlier events. Only a run with words has them.
+    pub timers_set: Vec<(usize, String)>,
     /// The drawings of the family.
     pub picture: Picture,
     /// How often each planted bug of each configuration has acted so far.

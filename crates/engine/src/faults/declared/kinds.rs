@@ -114,11 +114,11 @@ fault_kinds! {
     "bit-rot" => BitRot(), target: NODES {}
 
     /// The processes of a server die (SIGKILL), and start again when the fault ends. The machine keeps its page cache
-    /// and resets its connections. Only the protocol `servers` supports this fault.
+    /// and resets its connections. For other protocols without TCP, this is a `crash`.
     "kill" => Kill(), target: NODES {}
 
     /// A server gets a signal, and SIGKILL after `config.grace`. It starts again when it has ended and the fault is
-    /// over. Only the protocol `servers` supports this fault.
+    /// over. For other protocols without TCP, this is a `crash`.
     "stop" => Stop(), target: NODES {
         /// The signal that asks it to end.
         #[serde(default, skip_serializing_if = "StopSignal::is_usual")]

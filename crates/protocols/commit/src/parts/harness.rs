@@ -21,6 +21,7 @@ pub(crate) fn at_all_sites(sites: u32) -> PlainWorkload {
 /// Describes a cluster in which the first node coordinates and all others are sites.
 pub(crate) fn with_coordinator(nodes: u32) -> Harness {
     let mut harness = with_sites_from(1, nodes);
+    harness.notation = Some(&[('t', "transaction")]);
     harness.aliases.insert(0, (NodeId::new(0), "coordinator".to_owned()));
     harness.leaders = Some(Leaders::appointed(NodeId::new(0), nodes));
     harness

@@ -33,6 +33,7 @@ pub struct Config {
     /// Whether a first voter that finds its disk empty founds the cluster. An operator turns this off at a node that
     /// gets a new disk, as the fault `crash` with `disk: empty` does.
     #[serde(skip_serializing_if = "Clone::clone")]
+    #[schemars(extend("default" = true))]
     pub bootstrap: bool,
     /// The membership changes of the run. Without a value, the members stay the same.
     pub membership: Option<Membership>,

@@ -90,6 +90,7 @@ impl Protocol for MultiPaxos {
         harness.administrator = config.membership.is_some().then_some("membership");
         harness.on_new_disk = config.first_members(nodes).map(|_| r#"{"bootstrap":false}"#);
         harness.stricter_checks = &["no-deposed-reads", "no-deposed-proposals"];
+        harness.notation = Some(&[('t', "term"), ('i', "slot")]);
         harness.ignores_deposed_leaders = true;
         harness.terms_can_fall = config.membership.is_some();
         harness

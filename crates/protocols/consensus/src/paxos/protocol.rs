@@ -50,6 +50,7 @@ impl Protocol for Paxos {
         };
         let about = "the clients propose values for one decree at a time";
         let mut harness = Harness::default();
+        harness.notation = Some(&[('b', "ballot"), ('d', "decree")]);
         harness.plain_workload =
             Some(PlainWorkload { about, mix: &[("propose", 1)], keys: Some(1), single_clients: Some(proposers) });
         harness

@@ -34,13 +34,16 @@ pub struct Config {
     /// A node that sees a higher term restarts its election timer, even if it refuses its vote, as in etcd and NATS. A
     /// node that returns with an old log then delays the election.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(extend("default" = false))]
     pub term_resets_timer: bool,
     /// Timers use a monotonic clock, so an offset or a jump of the clock has no effect. A drift still has.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(extend("default" = false))]
     pub monotonic_clock: bool,
     /// Whether a stalled or slow disk holds a node up. Turn it off for a server that does not sync its writes. What a
     /// crash then loses is not modelled: add the fault `disk-lie` for that.
     #[serde(skip_serializing_if = "Clone::clone")]
+    #[schemars(extend("default" = true))]
     pub waits_for_disk: bool,
     /// A follower that rejects `AppendEntries` reports the conflicting term and its first index (the end of 5.3).
     pub fast_backtracking: bool,
@@ -58,6 +61,7 @@ pub struct Config {
     /// Whether a first voter that finds its disk empty founds the cluster. An operator turns this off at a node that
     /// gets a new disk, as the fault `crash` with `disk: empty` does.
     #[serde(skip_serializing_if = "Clone::clone")]
+    #[schemars(extend("default" = true))]
     pub bootstrap: bool,
     /// The membership changes of the run. Without a value, the members stay the same.
     pub membership: Option<Membership>,

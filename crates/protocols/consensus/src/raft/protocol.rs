@@ -98,6 +98,7 @@ impl Protocol for Raft {
     fn harness(config: &Config, nodes: u32) -> Harness {
         let mut harness = Harness::default();
         harness.administrator = config.membership.is_some().then_some("membership");
+        harness.notation = Some(&[('t', "term"), ('i', "entry")]);
         harness.ignores_deposed_leaders = true;
         (harness.has_monotonic_clock, harness.ignores_slow_disks) = (config.monotonic_clock, !config.waits_for_disk);
         harness.on_new_disk = config.first_members(nodes).map(|_| r#"{"bootstrap":false}"#);

@@ -24,7 +24,8 @@ impl Protocol for HashRing {
     const USES_SALT: bool = true;
     const MEMBERS: Option<MemberKeys> = Some(MemberKeys::requested("members"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
-    const SIZES: &'static [u32] = &[5, 4, 7];
+    /// From eleven nodes on, the name of one is the beginning of another's.
+    const SIZES: &'static [u32] = &[5, 4, 7, 11];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
     const EXPLORED_SIZE: Option<u32> = Some(3);
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
@@ -50,6 +51,7 @@ impl Protocol for HashRing {
 
     fn harness(_: &Config, _: u32) -> Harness {
         let mut harness = Harness::default();
+        harness.notation = Some(&[('v', "view")]);
         harness.plain_workload = Some(PLAIN_WORKLOAD);
         harness.measure_needs = MEASURE_NEEDS;
         harness

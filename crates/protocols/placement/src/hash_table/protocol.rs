@@ -43,6 +43,7 @@ impl Protocol for HashTable {
 
     fn harness(config: &Config, nodes: u32) -> Harness {
         let mut harness = Harness::from(Leaders::appointed(config.master, nodes));
+        harness.notation = Some(&[('v', "ring"), ('p', "partition")]);
         harness.administrator = config.administrator.is_some().then_some("administrator");
         harness
     }
