@@ -63,7 +63,7 @@ fn operation(process: u32, f: &str, value: Value) -> [(u32, &str, &str, Value); 
 /// Raft without pre-votes promises nothing here.
 #[test]
 fn a_deaf_candidate_that_wins_every_vote_suspends_the_limits() {
-    let report = passes("run", "hasty-candidate", &[]).out;
+    let report = passes("run", "hasty-candidate", &["-v"]).out;
     assert!(report.contains("terms without winning them") && report.contains("without a leader 11."), "{report}");
 }
 
@@ -279,5 +279,5 @@ fn a_lease_that_the_checks_have_forgotten_is_not_overrun() {
 
 #[test]
 fn clients_know_one_of_the_survivors() {
-    assert!(passes("sweep", "unknown-survivor", &["--seeds", "0..30"]).out.contains("30 as expected"));
+    assert!(passes("sweep", "unknown-survivor", &["--seeds", "0..30", "-v"]).out.contains("30 as expected"));
 }

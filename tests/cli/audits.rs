@@ -59,7 +59,7 @@ fn a_change_of_members_waits_for_no_pause_and_no_write() {
 #[test]
 fn a_restarted_master_moves_nothing_to_dead_nodes() {
     let story = expect(0, "run", "table-master-restart.yaml", "").out;
-    assert!(story.contains("ring v4 moves") && !story.contains("ring v6"), "{story}");
+    assert!(story.contains("ring 4 moves") && !story.contains("ring 6"), "{story}");
 }
 
 #[test]

@@ -165,7 +165,7 @@ fn a_hunt_shrinks_an_exception_and_all_threads_agree_on_a_limit() {
 
     let [one, two] = ["1", "2"].map(|jobs| {
         let report = expect_in(&folder, &format!("hunt s.js -j {jobs}"), 1, "fails at s.js:8:");
-        report[report.find("shrunk").unwrap()..].to_owned()
+        report[report.find("\nsteps").unwrap()..].to_owned()
     });
     assert!(one == two && one.contains("without any one of these steps"), "{one}\n{two}");
 }

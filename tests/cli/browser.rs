@@ -124,6 +124,7 @@ fn keys_clicks_and_searches_lead_to_steps() {
     let found = evaluate(
         &page(TWO_LEADERS, "keys.html"),
         r##"const step = () => `#step=${app.run.steps[app.diagram.selected].number}`;
+        document.getElementById("to-cluster").click();
         const result = { start: step(), evidence: texts("#evidence")[0], story: texts("#story li") };
         const leaders = () => [...document.querySelectorAll("#state tbody tr")]
             .filter((row) => row.cells[0].textContent === "role")
@@ -159,7 +160,7 @@ fn keys_clicks_and_searches_lead_to_steps() {
     );
     let is = |key: &str, value: &str| assert_eq!(found[key], value, "{key}: {found:#}");
     is("start", "#step=263");
-    is("evidence", "election-safety: two leaders in t7: n3 and n2");
+    is("evidence", "election-safety: two leaders in term 7: n3 and n2");
     is("left", "#step=262");
     is("right", "#step=262");
     is("back", "#step=263");
@@ -170,7 +171,7 @@ fn keys_clicks_and_searches_lead_to_steps() {
     let story: Vec<String> =
         found["story"].as_array().unwrap().iter().map(|line| plain(line.as_str().unwrap())).collect();
     let place = |text: &str| story.iter().position(|line| line.contains(text)).unwrap_or_else(|| panic!("{story:#?}"));
-    assert!(place("n1 <- n3 asks for") < place("n1 crashes") && place("n1 crashes") < place("n1 <- n2 asks for"));
+    assert!(["n1 hears that n3 asks for", "n1 crashes", "n1 hears that n2 asks for"].map(place).is_sorted());
 }
 
 /// The page opens at the first difference. Both runs show the same moment, and the user can switch between them.
@@ -256,12 +257,44 @@ fn a_scenario_cannot_add_elements_or_scripts() {
     assert!(shown[3].as_str().unwrap().contains("hostile"), "{shown}");
 }
 
+/// Writes the page of a shrunk failure, which is that of the README.
+fn page_of_hunt(name: &str) -> PathBuf {
+    let folder = crate::folder("hunted");
+    crate::expect_in(&folder, "hunt raft --bug no-up-to-date-check --out bug.json", 1, "MISTAKE");
+    crate::expect_in(&folder, &format!("view bug.json --out {name}"), 0, name);
+    folder.join(name)
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_failure_opens_as_one_picture_that_can_be_saved() {
+    let found = evaluate(
+        &page_of_hunt("steps.html"),
+        r##"const result = { view: document.body.dataset.view, saved: [] };
+        for (const id of ["failure-headline", "failure-mistake", "sequence"]) result[id] = texts(`#${id}`)[0];
+        window.saveAs = (name, content) => result.saved.push([name, content.size > 2000]);
+        document.getElementById("save-svg").click();
+        result.mermaid = asMermaid(app.run, bandsOf(app.run.failure, app.run, app.run.failure.brief), "title");
+        document.getElementById("to-events").click();
+        result.next = document.body.dataset.view;
+        return result;"##,
+    );
+    let has = |key: &str, part: &str| assert!(found[key].as_str().unwrap().contains(part), "{key}: {found:#}");
+    assert!(found["view"] == "steps" && found["next"] != "steps", "{found:#}");
+    has("failure-headline", "leads term 2, but it lacks entry 1 of term 1");
+    has("failure-mistake", "step 7: n2 votes for n3, but a correct node refuses");
+    has("sequence", "the election timer of n3 fires");
+    has("mermaid", "sequenceDiagram");
+    has("mermaid", "a correct node refuses");
+    assert_eq!(found["saved"], serde_json::json!([["failure.svg", true]]));
+}
+
 #[test]
 #[ignore = "needs Chromium"]
 fn the_page_can_be_photographed() {
     let picture = Path::new(env!("CARGO_TARGET_TMPDIR")).join("view.png");
     let option = format!("--screenshot={}", picture.display());
-    browse(&page(TWO_LEADERS, "picture.html"), &[&option, "--window-size=1280,860"]);
+    browse(&page_of_hunt("picture.html"), &[&option, "--window-size=1280,600"]);
     let bytes = std::fs::read(&picture).unwrap();
     assert!(bytes.len() > 20_000, "the picture is empty");
     if std::env::var_os("UPDATE_SCREENSHOT").is_some() {
@@ -338,7 +371,7 @@ fn the_page_says_that_it_loads_and_then_names_what_happened() {
     assert_eq!(evaluate(&sides, "return app.run.spans.find((span) => span.clients).clients.length;"), 4);
     for (incident, text) in [("etcd-empty-disk", "an empty one"), ("cockroach-deaf-leader-prevented", "other settings")]
     {
-        let script = r##"app.select(0); const seen = [];
+        let script = r##"document.getElementById("to-events").click(); app.select(0); const seen = [];
             for (let count = 0; count < 4; count++) { press("x"); seen.push(...texts("#step li")); }
             return seen.join();"##;
         let shown = evaluate(&page(&format!("incidents/{incident}"), "refit.html"), script);
@@ -354,17 +387,20 @@ fn the_page_explains_a_failure_as_trace_does() {
         let found = evaluate(
             &page(scenario, "why.html"),
             r##"return { verdict: texts("#verdict")[0], hidden: document.getElementById("why").hidden,
-                steps: texts("#story .when").map(Number),
+                steps: app.run.failure.steps.rows.flatMap(({ lines }) => lines).map((it) => app.run.rows.get(it).step),
+                unlisted: app.run.failure.steps.rows.length - texts("#story li").length, nodes: app.run.nodes,
                 longest: Math.max(...texts("#story a").map((a) => a.length)) };"##,
         );
         let trace = splitbrain(&["trace", scenario, "--why", "--format", "json"]);
         let step = |line: &str| serde_json::from_str::<Value>(line).unwrap()["step"].clone();
         let (mut printed, mut listed): (Vec<Value>, _) =
             (trace.lines().map(step).collect(), found["steps"].as_array().unwrap().clone());
+        // The page leaves out the first start of each node.
+        printed.retain(|step| step.as_u64() > found["nodes"].as_u64());
         printed.dedup();
         listed.dedup();
 
-        assert_eq!(listed, printed, "{scenario}");
+        assert_eq!((&listed, &found["unlisted"]), (&printed, &0.into()), "{scenario}");
         assert!(listed.len() < 45 && found["hidden"] == false && found["longest"].as_u64() <= Some(160), "{found:#}");
         assert_eq!(found["verdict"].as_str().unwrap().matches("as expected").count(), 1, "{found:#}");
     }

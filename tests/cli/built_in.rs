@@ -33,7 +33,7 @@ fn every_form_of_a_name_runs_like_the_file() {
     }
     assert!(here.join("raft/leader-crash/42/verdict.json").is_file());
 
-    let repeat = of_file.value("splitbrain");
+    let repeat = of_file.value("repeat").strip_prefix("splitbrain ").unwrap();
     assert_eq!(exits(0, &here, repeat).out, of_file.out);
 }
 

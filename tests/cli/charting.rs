@@ -31,7 +31,7 @@ fn a_dead_cluster_is_not_available() {
     // The window has 9 s. A request outwaits the last 500 ms of the outage, because it then tries again.
     assert!((found[0] - 5.5 / 9.0).abs() < 0.01 && (found[1] - 1.5 / 9.0).abs() < 0.01, "{found:?}");
 
-    let run = in_folder(&here, "run down.json --set faults[0].crash.for=8s");
+    let run = in_folder(&here, "run down.json --set faults[0].crash.for=8s -v");
     assert!(!run.out.contains("available") && run.out.contains("without progress 8."), "{}", run.out);
 }
 

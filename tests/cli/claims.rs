@@ -92,9 +92,14 @@ fn a_claim_has_a_chart_or_a_page() {
         assert!(ran.code == 0 && ran.out.contains("if true") && out.join(picture).exists(), "{}", ran.err);
     }
     let svg = read_to_string(out.join("replication-cost.svg")).unwrap();
-    for text in
-        ["<title>Does replication", "<desc>", "(refuted)", "1 to 5 nodes", "12 seeds", "of runs (99.9 % confidence)"]
-    {
+    for text in [
+        "<title>Does replication",
+        "<desc>",
+        "(refuted)",
+        "1 to 5 nodes",
+        "12 seeds",
+        "could differ (99.9 % confidence)",
+    ] {
         assert!(svg.contains(text), "{text}");
     }
 }

@@ -76,12 +76,13 @@ fn a_comparison_is_not_decided_by_local_reads_or_a_silent_timeout() {
 #[test]
 fn a_caption_describes_all_seeds_and_all_series() {
     let here = folder("chart-caption");
-    let line = format!("chart raft --vary crashed=1,2 --vary protocol=raft,multi-paxos --measure throughput {QUICK}");
+    let line =
+        format!("chart raft --vary crashed=1,2 --vary protocol=raft,multi-paxos --measure throughput {QUICK} -v");
     let ran = in_folder(&here, &line);
     assert!(ran.code == 0 && ran.out.contains("one open operation"), "{}{}", ran.out, ran.err);
 
     let picture = std::fs::read_to_string(here.join("output/charts/it.svg")).unwrap();
-    let text = picture.lines().filter(|line| !line.starts_with('<')).collect::<Vec<_>>().join(" ");
+    let text = picture.lines().find(|line| line.starts_with("<desc>")).unwrap();
     for wanted in ["faults: crash random", "raft, multi-paxos", "4 seeds"] {
         assert!(text.contains(wanted), "{wanted}: {text}");
     }

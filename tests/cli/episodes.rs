@@ -44,7 +44,7 @@ fn a_hunt_says_that_it_does_not_use_the_seeds_of_the_scenario() {
 
 #[test]
 fn a_hunt_counts_only_the_plans_that_had_a_seed() {
-    assert_eq!(splitbrain(&["hunt", "echo", "--seeds", "0..1"]).value("seeds"), "1 ran, with 1 plan");
+    assert_eq!(splitbrain(&["hunt", "echo", "--seeds", "0..1", "-v"]).value("seeds"), "1 ran, with 1 plan");
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn the_grammar_finds_a_bug_without_its_plan_and_the_run_repeats() {
     let failure = splitbrain(&hunt).json()["failures"][0].take();
 
     let repeat = shlex::split(failure["repeat"].as_str().unwrap()).unwrap();
-    let again = splitbrain(&Vec::from_iter(repeat[1..].iter().map(String::as_str)));
+    let again = splitbrain(&Vec::from_iter(repeat[1..].iter().map(String::as_str).chain(["--json"])));
     assert!(again.code == 1 && again.out.contains(failure["evidence"].as_str().unwrap()), "{}", again.out);
 }
 

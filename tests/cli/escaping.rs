@@ -40,7 +40,8 @@ fn texts_of_scenarios_are_escaped_by_every_command() {
     let path = file("evil", scenario(|_| ()));
     for args in [
         &["run", &path][..],
-        &["sweep", &path, "--seeds", "0..3"],
+        &["run", &path, "-v"],
+        &["sweep", &path, "--seeds", "0..3", "-v"],
         &["trace", &path],
         &["explore", &path],
         &["validate", &path],
@@ -50,7 +51,7 @@ fn texts_of_scenarios_are_escaped_by_every_command() {
         assert!(ran.code != 70 && !ran.out.is_empty(), "{args:?}: {}", ran.err);
         safe(&ran, args[0]);
     }
-    assert!(splitbrain(&["run", &path]).out.contains(&format!(": {SHOWN}\n")));
+    assert!(splitbrain(&["run", &path, "-v"]).out.contains(&format!(": {SHOWN}\n")));
     // JSON output contains the same text.
     for args in [&["validate", "--resolved", &path][..], &["trace", &path, "--format", "schedule"]] {
         let ran = splitbrain(args);
@@ -81,7 +82,7 @@ fn a_description_cannot_pass_for_a_verdict() {
         value["expect"] = json!({ "reaches": ["Noted x100000"] });
     });
     let path = file("fake", &text);
-    for args in [&["run", &path][..], &["sweep", &path, "--seeds", "0..2"], &["explore", &path]] {
+    for args in [&["run", &path, "-v"][..], &["sweep", &path, "--seeds", "0..2", "-v"], &["explore", &path]] {
         let ran = splitbrain(args);
         assert!(ran.out.contains("fine\\n\\nverdict    pass"), "{}", ran.out);
         assert_ne!(ran.value("verdict"), "pass", "{}", ran.out);

@@ -80,7 +80,7 @@ fn a_hunt_keeps_its_plans_and_a_limit_from_the_command_line() {
     };
     assert!(plans(json!({})).len() > 30);
     assert_eq!(plans(json!({ "blocks": { "while": "nap" } })), plans(json!({})));
-    assert!(hunt(json!({}), " --set expect.leader-within=1ms").out.contains("violated leader-within"));
+    assert!(hunt(json!({}), " --set expect.leader-within=1ms -v").out.contains("violated leader-within"));
 }
 
 #[test]

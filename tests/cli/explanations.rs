@@ -53,30 +53,27 @@ fn the_report_and_the_trace_mark_the_same_step() {
     let hunted = in_folder(&folder, "hunt raft --bug no-up-to-date-check -o f.json").out;
     let [run, trace, replay] = ["run f.json", "trace f.json --why", "replay f.json"].map(|it| in_folder(&folder, it));
 
-    let step = step_with("MISTAKE no-up-to-date-check: ", &hunted);
-    assert!(step.contains("asks for votes in term"), "{hunted}");
-    assert_eq!([step_with("MISTAKE", &trace.out), step_with("INSTEAD a correct node refuses", &trace.out)], [step; 2]);
-
-    let number = step.split(' ').next().unwrap();
-    assert!(run.value("mistake").starts_with("no-up-to-date-check: "), "{}", run.out);
-    assert!(run.out.contains(&format!("in step {number} at n")), "{}", run.out);
+    let mistake = "n2 votes for n3, but a correct node refuses its vote in term 2";
+    let step = step_with(&format!("MISTAKE {mistake}"), &hunted);
+    assert!(step.contains("asks for votes in term") && hunted.contains("\n   1  "), "{hunted}");
+    assert_eq!((step_with("MISTAKE", &trace.out), run.value("mistake")), (step, mistake));
 
     assert_eq!([run.code, trace.code, replay.code], [0, 0, 1]);
-    for text in [run.out, trace.out, replay.out] {
-        assert!(text.contains("leader-completeness was violated") && !text.contains("pass"), "{text}");
+    for text in [hunted, run.out, trace.out, replay.out] {
+        assert_eq!(text.matches("lacks entry 1 of term 1").count(), 1, "{text}");
+        assert!(text.contains("leader-completeness") && !text.contains("pass"), "{text}");
     }
 }
 
 /// The bug takes effect twice in this run, but the first time does no harm.
 #[test]
 fn a_long_run_names_only_the_mistake_that_the_violation_needs() {
-    let ran = splitbrain(&["run", "paxos", "--seed", "3", "--bug", "own-value-kept"]);
-    let mut lines = ran.out.lines().skip_while(|line| !line.starts_with("mistake"));
+    let ran = splitbrain(&["run", "paxos", "--seed", "3", "--bug", "own-value-kept", "-v"]);
     assert!(ran.value("bugs").ends_with("took effect 2 times"), "{}", ran.out);
-    assert_eq!(lines.nth(1).map(str::trim), Some("in step 1,802 at n2"));
+    assert!(ran.value("mistake").starts_with("at 1.35s, n2 proposes 143 in ballot (3, n2)"), "{}", ran.out);
 
-    // Alone, the needed steps have the ballot b2.n2. And 127 is the value of another decree.
-    assert!(!ran.out.contains("b2.n2") && !ran.out.contains("accepts 127"), "{}", ran.out);
+    // Alone, the needed steps have the ballot (2, n2). And 127 is the value of another decree.
+    assert!(!ran.out.contains("ballot (2, n2)") && !ran.out.contains("accepts 127"), "{}", ran.out);
 }
 
 #[test]
@@ -112,7 +109,8 @@ fn the_first_mark_is_where_a_correct_node_differs() {
         "map-reduce --bug output-appended-directly",
     ] {
         let hunted = in_folder(&folder("first-mark"), &format!("hunt {bug}")).out;
-        assert_eq!(step_with("MISTAKE", &hunted), step_with("INSTEAD", &hunted), "{hunted}");
+        let mark = hunted.lines().find(|line| line.trim_start().starts_with("MISTAKE")).expect(&hunted);
+        assert!(mark.contains("a correct node"), "{hunted}");
     }
 }
 
@@ -120,31 +118,44 @@ fn the_first_mark_is_where_a_correct_node_differs() {
 fn figure_8_has_no_change_of_members() {
     const BUG: &str = "old-term-committed-by-counting";
     for seeds in ["1000..2000", "2000..3000"] {
-        let hunted = in_folder(&folder("figure-8"), &format!("hunt raft --bug {BUG} --seeds {seeds}"));
+        let hunted = in_folder(&folder("figure-8"), &format!("hunt raft --bug {BUG} --seeds {seeds} -v"));
         assert!(hunted.value("  drawn").contains("changes"), "choose seeds with a change of members: {}", hunted.out);
 
-        let settings = hunted.value("settings");
+        let settings = hunted.value("cluster");
         assert!(
-            settings.contains(BUG) && !settings.contains("membership") && !settings.contains("voters"),
+            hunted.value("bug").starts_with(BUG) && !settings.contains("membership") && !settings.contains("voters"),
             "{settings}"
         );
     }
 }
 
 #[test]
-fn a_pass_begins_with_what_the_clients_got() {
-    let ran = splitbrain(&["run", "raft"]);
-    let lines: Vec<&str> = ran.out.lines().skip_while(|line| !line.starts_with("verdict")).collect();
-    assert!(lines.len() <= 15 && lines[1].contains("all done") && lines[2].contains("latency"), "{}", ran.out);
+fn a_pass_begins_with_whether_it_was_safe_and_when_it_was_down() {
+    let calm = splitbrain(&["run", "raft"]).out;
+    assert_eq!(calm.lines().nth(1).unwrap().trim(), "Every guarantee held, and the clients saw no outage.");
+    assert!(calm.lines().count() <= 12 && !calm.contains("\nchecked "), "{calm}");
+
+    let text = r#"{ "protocol": "raft", "nodes": 3, "faults": ["crash all at 3s for 5s"] }"#;
+    let down = splitbrain(&["run", &file("down", text)]).out;
+    let answer = down.lines().nth(1).unwrap().trim();
+    let outage = answer.strip_prefix("Every guarantee held, but no request succeeded from ").expect(&down);
+    let [from, to] = [0, 2].map(|word| outage.split(' ').nth(word).unwrap().trim_end_matches(['s', '.']));
+    let [from, to] = [from, to].map(|seconds| seconds.parse::<f64>().unwrap());
+    assert!((2.9..=3.1).contains(&from) && (8.0..9.0).contains(&to), "{down}");
+
+    let text = r#"{ "protocol": "raft", "nodes": 3, "network": { "latency": "1s" }, "duration": "2s" }"#;
+    let never = splitbrain(&["run", &file("never", text)]);
+    assert_eq!(never.value("story"), "0s      no request succeeds until the end at 2.00s");
 }
 
 #[test]
 fn counts_that_differ_name_their_periods() {
     let text = r#"{ "protocol": "2pc", "nodes": 4, "duration": "10s", "faults": ["crash coordinator when Prepared"] }"#;
-    let ran = splitbrain(&["run", &file("periods", text), "--seed", "1"]);
-    assert!(ran.value("clients").starts_with("12 operations: 4 done, 8 with"), "{}", ran.out);
+    let ran = splitbrain(&["run", &file("periods", text), "--seed", "1", "-v"]);
+    assert_eq!(ran.value("clients"), "4 of 12 requests succeeded, but only after 10.0s");
+    assert!(ran.out.contains("12 operations: 4 done, 8 with"), "{}", ran.out);
     assert!(
-        ran.out.contains("0-10.0s transactions: 0 committed") && ran.out.contains("8 of the 8 until 10.0s"),
+        ran.out.contains("0-10.0s transactions: 0 committed") && ran.out.contains("8 of the 8 requests until 10.0s"),
         "{}",
         ran.out
     );
@@ -153,8 +164,8 @@ fn counts_that_differ_name_their_periods() {
 #[test]
 fn a_latency_says_which_operations_it_covers() {
     let text = r#"{ "protocol": "raft", "nodes": 3, "duration": "2s", "workload": { "clients": 1, "operations": 1 } }"#;
-    let ran = splitbrain(&["run", &file("latency-period", text), "--seed", "1"]);
-    assert!(!ran.value("clients").starts_with("1 operation") && ran.out.contains(", for the 1 until "), "{}", ran.out);
+    let ran = splitbrain(&["run", &file("latency-period", text), "--seed", "1", "-v"]);
+    assert!(ran.out.contains("2 operations") && ran.out.contains(", for the 1 request until "), "{}", ran.out);
 }
 
 #[test]
@@ -174,8 +185,9 @@ fn a_site_that_goes_against_the_decision_is_told_as_it_acts() {
         "seed": 64,
         "expect": {"holds": ["all", "in-due-time", "leader-kept"], "violates": "agreement"}
     }"#;
-    let out = splitbrain(&["run", &file("against", text)]).out;
-    assert!(out.contains("s1 decided to abort t1.4") && out.contains("t1.4, until it aborts at"), "{out}");
+    let out = splitbrain(&["run", &file("against", text), "-v"]).out;
+    assert!(out.contains("n2 decided to abort transaction 1.4") && out.contains("1.4, until it aborts at"), "{out}");
+    assert!(out.contains("aborts transaction 1.4, but a correct node commits transaction 1.4"), "{out}");
     assert!(out.contains("acknowledged writes lost: 1, if the run goes on"), "{out}");
 }
 
@@ -195,7 +207,7 @@ fn a_rising_term_has_a_culprit_and_a_remedy() {
     // Here every term has its reason.
     let text =
         r#"{ "protocol": "raft", "nodes": 5, "duration": "20s", "faults": ["crash leader every 1s for 300ms"] }"#;
-    let ran = splitbrain(&["run", &file("rising", text)]);
+    let ran = splitbrain(&["run", &file("rising", text), "-v"]);
     assert!(ran.out.contains("the term rose") && !ran.out.contains(" begins "), "{}", ran.out);
 }
 
@@ -215,7 +227,8 @@ fn add_labels(path: &Path, labels: &mut BTreeSet<String>) {
     let source = path.extension().filter(|it| *it == "rs").map(|_| std::fs::read_to_string(path).unwrap());
     let parts: Vec<&str> = source.iter().flat_map(|source| source.split('"')).collect();
     for pair in parts.windows(2) {
-        let is_padded_later = ["section(&mut lines, ", "section(&mut service, ", "section(", "== 0 { "];
+        let is_padded_later =
+            ["section(&mut lines, ", "section(&mut service, ", "section(", "== 0 { ", "sheet.add(", "sheet.detail("];
         let padded = is_padded_later.iter().any(|call| pair[0].ends_with(call)).then_some(pair[1]);
         let is_word = |word: &&str| word.len() > 2 && word.chars().all(|it| it.is_ascii_lowercase() || it == ' ');
         labels.extend(padded.filter(is_word).or(label(pair[1])).map(str::to_owned));
@@ -231,7 +244,7 @@ fn explain_knows_every_label() {
         add_labels(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut labels);
     }
     labels.remove("splitbrain");
-    labels.extend(["MISTAKE", "INSTEAD", "VIOLATED"].map(str::to_owned));
+    labels.extend(["MISTAKE", "VIOLATED"].map(str::to_owned));
     assert!(labels.len() > 90 && labels.contains("in doubt") && labels.contains("unsynced"), "{labels:?}");
 
     labels.retain(|label| !splitbrain(&["explain", label]).out.contains("a label in reports"));
@@ -240,7 +253,7 @@ fn explain_knows_every_label() {
 
 #[test]
 fn explain_knows_the_features_that_a_hunt_draws() {
-    let hunted = splitbrain(&["hunt", "raft", "--bug", "direct-switch", "--no-shrink"]);
+    let hunted = splitbrain(&["hunt", "raft", "--bug", "direct-switch", "--no-shrink", "-v"]);
     let (features, _) = hunted.value("  drawn").split_once(';').unwrap();
     assert!(features.contains("moves") || features.contains("changes"), "{features}");
     for feature in features.split(", ") {
@@ -252,7 +265,7 @@ fn explain_knows_the_features_that_a_hunt_draws() {
 #[test]
 fn a_shrunk_scenario_does_not_fail_without_its_bug_from_other_seeds() {
     let folder = folder("control");
-    let hunted = in_folder(&folder, "hunt raft --bug timer-reset-on-denied-vote").out;
+    let hunted = in_folder(&folder, "hunt raft --bug timer-reset-on-denied-vote -v").out;
     assert!(hunted.contains("config.bugs: without it, none of "), "{hunted}");
 }
 
@@ -260,7 +273,7 @@ fn a_shrunk_scenario_does_not_fail_without_its_bug_from_other_seeds() {
 fn shrinking_a_shrunk_schedule_again_reports_no_gain() {
     let folder = folder("again");
     in_folder(&folder, "shrink paxos/bugs/lowest-vote-taken -o f.json");
-    let again = in_folder(&folder, "shrink f.json");
+    let again = in_folder(&folder, "shrink f.json -v");
     assert_eq!(again.value("before"), again.value("now"));
 }
 
@@ -269,6 +282,6 @@ fn shrinking_a_shrunk_schedule_again_reports_no_gain() {
 fn a_setting_that_the_bug_ignores_stays() {
     let folder = folder("ignored-setting");
     let hunted = in_folder(&folder, "hunt raft --bug lease-ignores-drift -o f.json");
-    assert!(hunted.value("settings").contains("clock_drift") && hunted.out.contains("MISTAKE"), "{}", hunted.out);
+    assert!(hunted.value("cluster").contains("clock_drift") && hunted.out.contains("MISTAKE"), "{}", hunted.out);
     assert_eq!(in_folder(&folder, "run f.json").code, 0);
 }

@@ -51,7 +51,7 @@ fn each_part_fails_at_its_rate() {
 fn the_table_of_requests_has_the_zone_and_the_latency_of_each_client() {
     let here = folder("rates-table");
     std::fs::write(here.join("s.json"), regions().to_string()).unwrap();
-    let ran = in_folder(&here, "run s.json --set failures={} --set mix.put=1 --set think=50ms --out o");
+    let ran = in_folder(&here, "run s.json --set failures={} --set mix.put=1 --set think=50ms --out o -v");
     assert!(
         ran.out.contains("in eu: latency p50 4.00ms") && ran.out.contains("in us: latency p50 82.0ms"),
         "{}",

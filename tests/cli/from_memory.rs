@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 fn run(name: &str, protocol: &str, keys: &str) -> Ran {
     let text = format!(r#"{{ "protocol": "{protocol}", "nodes": 5, {keys} }}"#);
-    splitbrain(&["run", &file(&format!("memory-{name}"), text)])
+    splitbrain(&["run", &file(&format!("memory-{name}"), text), "-v"])
 }
 
 #[test]

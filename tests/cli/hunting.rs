@@ -25,7 +25,7 @@ fn a_hunt_finds_and_shrinks_a_failure_that_repeats() {
     let whole = ran(&["hunt", "raft", "--set", BUG, "--no-shrink"]);
     let command = whole.value("  repeat").strip_prefix("splitbrain ").unwrap().replace('\'', "");
     let again = ran(&command.split(' ').collect::<Vec<_>>());
-    assert!(again.out.contains("\n           leader-completeness: "), "{}", again.out);
+    assert!(again.out.contains("the run violated leader-completeness: "), "{}", again.out);
     assert_eq!(format!("splitbrain {command}"), again.value("repeat").replace('\'', ""));
     // The variant is an ordinary scenario.
     let seed = command.split("--seed ").nth(1).unwrap().split(' ').next().unwrap();
@@ -34,13 +34,13 @@ fn a_hunt_finds_and_shrinks_a_failure_that_repeats() {
     std::fs::write(&variant, ran(&resolved).out).unwrap();
     assert_eq!(ran(&["run", &variant, "--seed", seed]).value("digest"), again.value("digest"));
     // The recorded failure still fails, until the bug is gone.
-    let replayed = ran(&["replay", &failures]);
+    let replayed = ran(&["replay", &failures, "-v"]);
     assert!(replayed.code == 1 && replayed.out.contains("still fails"), "{}", replayed.out);
     assert!(replayed.out.contains("the run is the same"), "{}", replayed.out);
     let file = std::fs::read_dir(&failures).unwrap().next().unwrap().unwrap().path();
     let text = std::fs::read_to_string(&file).unwrap();
     std::fs::write(&file, text.replace("\"no-up-to-date-check\"", "")).unwrap();
-    let fixed = ran(&["replay", &failures, "--update"]);
+    let fixed = ran(&["replay", &failures, "--update", "-v"]);
     assert!(fixed.code == 0 && fixed.out.contains("no longer fails"), "{}", fixed.out);
     assert!(fixed.out.contains("the run first differs between steps"), "{}", fixed.out);
     let text = std::fs::read_to_string(&file).unwrap().replace("\"bugs\": []", "\"bugs\": [\"no-up-to-date-check\"]");
@@ -58,7 +58,7 @@ fn a_hunt_does_not_depend_on_the_number_of_threads() {
 
 #[test]
 fn a_hunt_for_nothing_passes_and_lists_every_plan() {
-    let ran = ran(&["hunt", "echo", "--seeds", "0..20"]);
+    let ran = ran(&["hunt", "echo", "--seeds", "0..20", "-v"]);
     assert_eq!((ran.code, ran.value("verdict")), (0, "pass"), "{}", ran.out);
     assert!(ran.out.contains("\ncrash-loop ") && !ran.out.contains("\nfigure-eight "), "{}", ran.out);
     let typo = splitbrain(&["hunt", "rafft"]);
@@ -162,14 +162,14 @@ fn a_sweep_stops_early_and_writes_what_ci_servers_read() {
     let folder = folder("swept");
     let xml = folder.join("report.xml");
     let all = ["sweep", "raft", "--swarm", "--only-plan", "figure-eight", "--seeds", "0..2000", "--set", BUG];
-    let options = ["--until-failure", "--shrink", "first", "--junit", xml.to_str().unwrap()];
+    let options = ["-v", "--until-failure", "--shrink", "first", "--junit", xml.to_str().unwrap()];
     let found: Ran = crate::program().current_dir(&folder).args(all).args(options).output().unwrap().into();
     assert_eq!(found.err, "");
     assert!(found.code == 1 && found.out.contains("\nseeds      0..256 (256)"), "{}", found.out);
     assert!(found.out.contains("\nshrunk from seed "), "{}", found.out);
     let xml = std::fs::read_to_string(xml).unwrap();
     assert!(xml.contains("<failure message=\"violated\">leader-completeness: "), "{xml}");
-    let two = ran(&["sweep", HAPPY_PATH, "echo", "--seeds", "0..100"]);
+    let two = ran(&["sweep", HAPPY_PATH, "echo", "--seeds", "0..100", "-v"]);
     assert!(two.out.contains("so at most 3.70 % of all seeds fail, with 95 % confidence"), "{}", two.out);
     let row = two.out.lines().rfind(|line| line.starts_with("raft/happy-path ")).unwrap();
     let cells: Vec<&str> = row.split_whitespace().collect();
@@ -197,6 +197,6 @@ fn a_deaf_leader_is_no_excuse_once_it_is_deposed() {
 
 #[test]
 fn an_optional_plan_needs_a_feature_that_it_tests() {
-    let is_used = |protocol| splitbrain(&["hunt", protocol, "--seeds", "0..40"]).out.contains("\nuneven-links ");
+    let is_used = |protocol| splitbrain(&["hunt", protocol, "--seeds", "0..40", "-v"]).out.contains("\nuneven-links ");
     assert_eq!(["model-store", "echo"].map(is_used), [true, false]);
 }

@@ -55,8 +55,8 @@ fn an_empty_disk_is_in_schedules_and_survives_shrinking() {
     let path = "scenarios/incidents/etcd-empty-disk.json";
     assert_replays(&file("empty-disk", std::fs::read(path).unwrap()), "empty-disk n");
     let shrunk = splitbrain(&["shrink", path, "--out", &file("shrunk", "")]);
-    assert!(shrunk.value("verdict").ends_with(" got an empty disk"), "{}", shrunk.out);
-    assert!(shrunk.out.contains(" disk is replaced by an empty one"), "{}", shrunk.out);
+    assert!(shrunk.out.lines().nth(1).unwrap().ends_with(" got an empty disk."), "{}", shrunk.out);
+    assert!(shrunk.out.contains(" gets an empty disk"), "{}", shrunk.out);
     assert_eq!(splitbrain(&["run", path, "--set", "faults[0].crash.disk=same", "--set", "expect={}"]).code, 0);
 }
 
@@ -202,7 +202,7 @@ fn a_planned_failover_after_the_run_gets_a_warning() {
 fn an_empty_disk_that_never_happens_does_not_pass() {
     let run = |nodes: u32, length: &str| {
         let crash = json!({ "at": "1s", "target": "random", "for": length, "disk": "empty" });
-        splitbrain(&["run", &scenario("kept-disk", ("raft", nodes), json!({ "faults": [{ "crash": crash }] }))])
+        splitbrain(&["run", &scenario("kept-disk", ("raft", nodes), json!({ "faults": [{ "crash": crash }] })), "-v"])
     };
     assert!(run(2, "200ms").value("verdict").starts_with("vacuous"));
     assert!(run(3, "200ms").out.contains("1 effective"));
@@ -219,14 +219,14 @@ fn a_stall_stays_one_that_a_protocol_could_avoid_when_it_is_shrunk() {
 #[test]
 fn the_report_of_a_lasting_partition_begins_with_its_cause_and_calls_no_node_down() {
     let apart = partition("apart", ("raft", 3), &json!({ "groups": [["n1"], ["n2"], ["n3"]] }), "forever");
-    let out = splitbrain(&["run", &apart]).out;
+    let out = splitbrain(&["run", &apart, "-v"]).out;
     assert!(out.contains("not healed at the end: n") && !out.contains("(down)"), "{out}");
 
     let one_link = json!({ "groups": [["leader"], ["follower"]] });
     let path = partition("one-site", ("two-phase-commit", 4), &one_link, "forever");
     for seed in 0..10 {
         let out = splitbrain(&["run", &path, "--seed", &seed.to_string()]).out;
-        assert!(out.contains("stalled\n           too few nodes"), "{out}");
+        assert!(out.lines().nth(1).unwrap().contains("never recovered: too few nodes"), "{out}");
     }
 }
 

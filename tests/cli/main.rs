@@ -211,7 +211,9 @@ fn help_of_every_command_names_the_exit_codes() {
 fn list_names_what_there_is() {
     let bare = splitbrain(&["list"]);
     assert_eq!((bare.code, bare.err.as_str()), (0, ""));
-    assert!(bare.out.lines().count() <= 24 && bare.out.lines().all(|line| line.len() <= 80), "{}", bare.out);
+    let rows = Vec::from_iter(bare.out.lines().filter_map(|line| line.strip_prefix("  ")));
+    let names = rows.iter().map(|row| row.split_once("  ").expect("each name has a description").0);
+    assert_eq!(std::collections::BTreeSet::from_iter(names).len(), rows.len(), "{}", bare.out);
     assert!(["raft", "disk-stall", "list bugs"].iter().all(|name| bare.out.contains(name)), "{}", bare.out);
 
     let all = ["protocols", "faults", "plans", "facts", "checks", "bugs"].map(|what| splitbrain(&["list", what]).out);

@@ -32,7 +32,7 @@ fn unexpected_violations_are_grouped_with_the_shortest_seed_and_its_command() {
     let seed = command.split_once("--seed ").unwrap().1.split(' ').next().unwrap();
     let alone = splitbrain(&["run", VOTE_NOT_PERSISTED, "--seed", seed, "--set", "expect={}"]);
     assert_eq!((alone.code, alone.value("verdict")), (1, "violated"));
-    assert_eq!(alone.out.lines().next(), Some(command));
+    assert_eq!(alone.value("repeat"), command);
     // Without the bug, the expected violation does not happen.
     let missed = splitbrain(&["sweep", TWO_LEADERS, "--seeds", "0..5", "--set", "config.bugs=[]"]);
     assert_eq!(missed.code, 1);

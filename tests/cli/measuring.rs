@@ -70,7 +70,7 @@ fn a_lenient_run_skips_impossible_lines() {
     let strict = splitbrain(&["run", &path]);
     assert!(strict.code == 2 && strict.out.contains("Old#1"), "{}{}", strict.out, strict.err);
     let lenient = ran(&["run", &path, "--lenient"]);
-    assert!(lenient.out.contains("1 impossible line of the schedule skipped"), "{}", lenient.out);
+    assert!(lenient.out.contains("skipped 1 impossible line of the schedule"), "{}", lenient.out);
     let useless = splitbrain(&["run", HAPPY_PATH, "--lenient"]);
     assert!(useless.code == 2 && useless.err.contains("has no effect without `schedule`"), "{}", useless.err);
 }

@@ -158,7 +158,7 @@ fn a_known_broken_limit_does_not_end_the_hunt() {
 
     let hunt = "hunt s.json --no-shrink --failures known --allow-known --seeds";
     expect_in(&here, &format!("{hunt} 0..20"), 1, "new        known/");
-    expect_in(&here, &format!("{hunt} 100..120"), 0, "seeds      20 ran");
+    expect_in(&here, &format!("{hunt} 100..120"), 0, "only 1 known failure in 20 seeds");
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn an_edit_that_leaves_a_rare_bug_is_no_fix() {
     }
     build(u32::MAX);
     project.expect("replay found --search 20", 4, "would decide");
-    project.expect("replay found", 0, "fixed, no longer fails");
+    project.expect("replay found", 0, " is fixed: ");
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn a_restart_in_a_narrow_window_is_followed_to_its_call() {
     build("s/requests % 5 == 0/requests % 7 == 0/");
     project.expect("replay found", 1, r#""function":"rewrite < main""#);
     build("s/^    MUST(ftruncate(ledger, 0));//");
-    let report = project.expect("replay found", 0, "fixed, no longer fails");
+    let report = project.expect("replay found", 0, " is fixed: ");
     assert!(report.contains("write currentLog in rewrite < main"), "{report}");
 }
 
@@ -245,7 +245,7 @@ fn the_workflow_records_a_fix_and_is_red_when_the_bug_returns() {
 
     shell(&project, &format!("sed 's/value % 2 == 0 && //' store.c >fixed.c && cc -g -o store fixed.c && {COMMIT}"));
     let (is_green, report, _) = runner.next_night();
-    assert!(is_green && report.contains("fixed, no longer fails"), "{report}");
+    assert!(is_green && report.contains(" is fixed: "), "{report}");
 
     shell(&project, &format!("cc -g -o store store.c && {COMMIT}"));
     let (is_green, report, _) = runner.next_night();

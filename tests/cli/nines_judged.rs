@@ -131,7 +131,7 @@ fn loss_agrees(nodes: u32, copies: u32, virtual_nodes: u32) {
     // Both sides draw eight rings of their own.
     close(&loss["per_year"], per_year, 0.2);
 
-    let example = in_folder(&here, &format!("run {}", loss["causes"][0]["scenario"].as_str().unwrap()));
+    let example = in_folder(&here, &format!("run -v {}", loss["causes"][0]["scenario"].as_str().unwrap()));
     assert!(example.out.contains("writes lost: ") && !example.out.contains("writes lost: 0"), "{}", example.out);
 }
 

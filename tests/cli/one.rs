@@ -16,19 +16,17 @@ fn the_same_run_is_the_same_to_the_byte() {
 }
 
 #[test]
-fn the_first_and_the_last_line_say_how_to_repeat() {
+fn the_report_says_how_to_repeat() {
     let ran = splitbrain(&["run", LEADER_CRASH, "--seed", "42", "--set", "about=it's \"here\""]);
     let command = r#"splitbrain run scenarios/raft/leader-crash.json --seed 42 --set 'about=it'\''s "here"'"#;
-    assert_eq!(ran.out.lines().next(), Some(command));
     assert_eq!(ran.out.lines().last(), Some(format!("repeat     {command}").as_str()));
     // This also applies if the command tried several seeds, and if the run failed.
     let found = splitbrain(&["run", TWO_LEADERS]);
-    let command = found.out.lines().next().unwrap();
-    assert_eq!(found.out.lines().last(), Some(format!("repeat     {command}").as_str()));
+    let command = found.value("repeat");
     let args: Vec<&str> = command.split(' ').skip(1).collect();
     assert_eq!(splitbrain(&args).value("digest"), found.value("digest"), "{command}");
     let failed = splitbrain(&["run", HAPPY_PATH, "--set", "expect.reaches=[\"Elected x9\"]"]);
-    assert!(failed.out.lines().last().unwrap().starts_with("repeat     splitbrain run"), "{}", failed.out);
+    assert!(failed.value("repeat").starts_with("splitbrain run"), "{}", failed.out);
     assert!(failed.value("trace").starts_with("splitbrain trace scenarios/raft/happy-path.json --seed 0 --set '"));
 }
 
@@ -65,9 +63,9 @@ fn what_is_expected_must_come() {
         (LEADER_CRASH, "expect.at-most=[\"Elected x100\"]", 0, "pass"),
         (LEADER_CRASH, "expect.at-most=[\"Elected x2\"]", 1, "expected Elected at most 2 times, found 3"),
         (LEADER_CRASH, "expect.stalls=vote", 1, "expected a stall for a reason that contains `vote`"),
-        (TWO_NODES, "seed=0", 0, "as expected: stalled: n2: candidate in t57, waits for votes from n1"),
+        (TWO_NODES, "seed=0", 0, "as expected: stalled: n2: candidate in term 57, waits for votes from n1"),
         (TWO_NODES, "expect.stalls=n7", 1, "stalled, but no reason contains `n7`"),
-        (TWO_NODES, "expect={}", 3, "n2: candidate in t57, waits for votes from n1"),
+        (TWO_NODES, "expect={}", 3, "n2: candidate in term 57, waits for votes from n1"),
         (QUORUM_CUT, "seed=0", 0, "pass"),
         (QUORUM_CUT, isolate, 1, "operations completed, although the fault should have blocked them"),
         (QUORUM_CUT, "workload.operations=1", 5, "no client began an operation while the fault should have blocked it"),
@@ -96,7 +94,7 @@ fn several_seeds_are_run_until_one_shows_something() {
         assert!(ran.out.contains(&format!("--seed {last}\n")), "{}", ran.out);
     }
     let last = "18446744073709551614..=18446744073709551615";
-    let swept = splitbrain(&["sweep", HAPPY_PATH, "--seeds", last]);
+    let swept = splitbrain(&["sweep", HAPPY_PATH, "--seeds", last, "-v"]);
     assert_eq!((swept.code, swept.value("seeds")), (0, format!("{last} (2): 2 as expected").as_str()));
     assert!(swept.value("repeat").ends_with(last), "{}", swept.out);
     for seed in ["18446744073709551615", "0xffffffffffffffff"] {
@@ -182,10 +180,11 @@ fn what_must_be_reached_and_is_not_is_vacuous() {
 #[test]
 fn a_run_that_never_ends_its_operations_is_stalled() {
     let path = file("stalled", raft(r#""network": { "latency": { "constant": "1s" } }, "run": { "for": "2s" }"#));
-    let ran = splitbrain(&["run", &path]);
+    let ran = splitbrain(&["run", &path, "-v"]);
     assert_eq!((ran.code, ran.value("verdict")), (3, "stalled"), "{}", ran.out);
     assert!(
-        ran.out.contains("c1 waits for `") && ran.out.contains("n1: candidate in t228, waits for votes from n2, n3"),
+        ran.out.contains("c1 waits for `")
+            && ran.out.contains("n1: candidate in term 228, waits for votes from n2, n3"),
         "{}",
         ran.out
     );

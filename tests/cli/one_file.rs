@@ -24,7 +24,7 @@ fn every_command_takes_a_scenario_a_schedule_and_a_failure_file() {
 
         for command in ["run", "replay", "trace", "shrink", "cause --futures 4", "view"] {
             let ran = in_folder(&here, &format!("{command} {file}"));
-            let shown = if command == "view" { "violation" } else { "votes-safe" };
+            let shown = if command == "view" { "opens with its steps" } else { "votes-safe" };
             assert!(ran.code < 2 && ran.out.contains(shown), "{command} {file}: {}{}", ran.out, ran.err);
         }
         let replayed = in_folder(&here, &format!("replay {file}"));

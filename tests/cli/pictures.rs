@@ -1,4 +1,4 @@
-//! Pictures are fit for a slide: their words, values, captions and warnings.
+//! Pictures are fit for a slide: their words, values, subtitles and warnings.
 
 use crate::charting::{in_folder, values};
 use crate::folder;
@@ -6,8 +6,7 @@ use std::fs::read_to_string;
 use std::path::Path;
 
 const QUICK: &str = "--seeds 0..2 --set run.for=3s --scale 1 --name it";
-/// The colours of the caption and of the first series.
-const GREY: &str = "fill=\"#646464\"";
+/// The colour of the first series.
 const BLUE: &str = "#0064DC\"";
 
 fn svg(folder: &Path, name: &str) -> String {
@@ -25,8 +24,9 @@ pub fn texts(folder: &Path, name: &str) -> Vec<String> {
     elements(&svg(folder, name)).into_iter().map(|(_, text)| text).collect()
 }
 
-fn caption(svg: &str) -> Vec<String> {
-    elements(svg).into_iter().filter(|(attributes, _)| attributes.contains(GREY)).map(|(_, text)| text).collect()
+/// Returns the parts of the metadata.
+fn described(svg: &str) -> Vec<&str> {
+    svg.split_once("<desc>").unwrap().1.split_once("</desc>").unwrap().0.split(" · ").collect()
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn titles_and_axes_are_english_and_shares_are_in_per_cent() {
         ),
         ("echo --vary network.loss=0,0.005,0.07 --title Mine", &["Mine", "loss on all links", "7 %"]),
         ("echo --vary down=0,0.25", &["probability that a node is down", "25 %"]),
-        (&format!("echo {crash} --vary faults[0].crash.for=500ms,1s"), &["duration of the crash fault [ms]", "1,000"]),
+        (&format!("echo {crash} --vary faults[0].crash.for=500ms,1s"), &["duration of the crash [ms]", "1,000"]),
     ] {
         let ran = in_folder(&here, &format!("chart {options} {QUICK}"));
         let shown = texts(&here, "it");
@@ -63,37 +63,38 @@ fn bars_and_the_table_have_the_values_of_the_csv() {
 }
 
 #[test]
-fn a_caption_has_three_lines_and_a_command_that_repeats_the_chart() {
-    let here = folder("picture-caption");
+fn the_subtitle_is_fixed_and_the_metadata_has_a_command_that_repeats_the_chart() {
+    let here = folder("picture-subtitle");
     let charts = here.join("output/charts");
     for repeats in [0, 5, 40] {
         let line =
             format!("chart echo --vary nodes=2,3 --set crashed=1{} {QUICK}", " --set think=15ms".repeat(repeats));
         assert_eq!(in_folder(&here, &line).code, 0);
-        let lines = caption(&svg(&here, "it"));
-        assert!(lines.len() <= 3 && lines[0].contains("2 seeds"), "{lines:?}");
+        let subtitle = "echo, 2 to 3 nodes · faults: crash random nodes at 1s · deadline 1s · no TCP";
+        assert_eq!(texts(&here, "it")[1], subtitle);
 
-        let whole = lines.join(" ");
-        let command = &whole[whole.rfind("chart ").unwrap()..];
+        let picture = svg(&here, "it");
+        let parts = described(&picture);
+        let command = parts.iter().find_map(|part| part.strip_prefix("command: splitbrain ")).unwrap();
+        assert!(parts.contains(&"2 seeds (0..2)"), "{parts:?}");
         assert_eq!(in_folder(&charts, &format!("{command} --scale 1 --name again")).code, 0, "{command}");
         assert_eq!(values(&charts, "again"), values(&here, "it"), "{command}");
     }
 
-    let ran = in_folder(&here, "profile echo --set run.for=1s --seeds 0..1 --scale 1");
-    let lines = caption(&read_to_string(here.join("output/profile/overview.svg")).unwrap());
-    assert!(lines.len() <= 3, "{lines:?}{}", ran.err);
-    assert!(lines[lines.len() - 1].ends_with("profile echo --set run.for=1s --seeds 0..1"), "{lines:?}");
+    in_folder(&here, "profile echo --set run.for=1s --seeds 0..1 --scale 1");
+    let picture = read_to_string(here.join("output/profile/overview.svg")).unwrap();
+    assert!(described(&picture).contains(&"command: splitbrain profile echo --set run.for=1s --seeds 0..1"));
 }
 
 #[test]
-fn what_a_caption_lacks_is_in_the_terminal_and_on_the_page() {
+fn the_method_is_in_the_terminal_on_the_page_and_in_the_metadata() {
     let here = folder("picture-details");
-    let ran = in_folder(&here, "chart lease-and-outage --seeds 0..12 --scale 1 --html");
+    let ran = in_folder(&here, "chart lease-and-outage --seeds 0..12 --scale 1 --html -v");
     let page = read_to_string(here.join("output/charts/index.html")).unwrap();
     for heading in ["about", "law", "control", "set-up", "source"] {
         assert!(ran.out.contains(&format!("\n{heading} ")) && page.contains(&format!("<b>{heading}:")), "{heading}");
+        assert!(described(&svg(&here, "lease-and-outage")).iter().any(|part| part.starts_with(heading)), "{heading}");
     }
-    assert!(caption(&svg(&here, "lease-and-outage")).len() <= 3);
 }
 
 #[test]
@@ -107,6 +108,6 @@ fn a_vacuous_series_has_a_warning_and_no_mark() {
         assert_eq!(ran.json()["plots"][0]["points"][0]["value"].is_null(), is_vacuous);
         assert_eq!(picture.contains(BLUE), !is_vacuous);
         assert_eq!(texts(&here, "it").iter().any(|text| text.starts_with("Warning: THIS SHOWS NOTHING")), is_vacuous);
-        assert!(!caption(&picture).concat().contains("Warning"));
+        assert!(!texts(&here, "it")[1].contains("Warning"));
     }
 }

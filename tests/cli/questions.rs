@@ -10,7 +10,7 @@ pub fn ask(name: &str, scenarios: &[(&str, Value)], options: &str) -> (Vec<f64>,
     for (file, scenario) in scenarios {
         std::fs::write(here.join(file), scenario.to_string()).unwrap();
     }
-    let ran = in_folder(&here, &format!("chart --quiet --scale 1 --name it {options}"));
+    let ran = in_folder(&here, &format!("chart --quiet -v --scale 1 --name it {options}"));
     assert_eq!(ran.code, 0, "{}", ran.err);
     (values(&here, "it").iter().map(|row| row.3).collect(), ran)
 }

@@ -110,7 +110,7 @@ fn a_percentile_of_failed_requests_is_not_shown_as_their_latency() {
 
 #[test]
 fn a_cluster_that_has_stopped_has_no_cost_per_operation() {
-    let options = "chart paxos --vary crashed=0,2 --measure messages --seeds 0..3 --scale 1";
+    let options = "chart paxos --vary crashed=0,2 --measure messages --seeds 0..3 --scale 1 -v";
     let ran = crate::charting::in_folder(&crate::folder("question-stopped"), options);
     assert!(ran.out.contains("3 of 6 runs had nothing") && ran.out.contains("measured from 0s"), "{}", ran.out);
 }

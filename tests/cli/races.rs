@@ -48,5 +48,5 @@ fn only_the_right_fix_is_one() {
         project.expect("replay found", 1, "still fails");
     }
     build(&project, &[copied, ("// LOCKED", "if s.appends != seen { return }")]);
-    project.expect("replay found", 0, "fixed, no longer fails");
+    project.expect("replay found", 0, " is fixed: ");
 }

@@ -23,7 +23,7 @@ fn a_dash_is_standard_input_wherever_a_file_is_read() {
     let from_file = splitbrain(&["run", HAPPY_PATH, "--seed", "7"]);
     let ran = with_input(&["run", "-", "--seed", "7"], &scenario);
     assert_eq!((ran.code, ran.value("digest")), (0, from_file.value("digest")));
-    assert_eq!(ran.out.lines().next(), Some("splitbrain run - --seed 7"));
+    assert_eq!(ran.value("repeat"), "splitbrain run - --seed 7");
     for args in
         [&["trace", "-"][..], &["sweep", "-", "--seeds", "0..3"], &["validate", "-"], &["validate", "-", "--resolved"]]
     {
@@ -74,5 +74,5 @@ fn an_unplayable_line_is_told_with_its_place() {
     assert!(json["ending"]["unplayable"].as_str().unwrap().starts_with("line 2 of the schedule, "), "{json}");
     // With an override, the position may not be in the file.
     let ran = splitbrain(&["run", &path, "--set", "about=y"]);
-    assert!(ran.out.contains(&format!("           {path}: line 2 of")), "{}", ran.out);
+    assert!(ran.out.contains(&format!("cannot be played: {path}: line 2 of")), "{}", ran.out);
 }

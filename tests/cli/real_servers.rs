@@ -6,7 +6,7 @@ use super::folder;
 
 #[track_caller]
 fn expect(name: &str, command: &str, code: i32, part: &str) -> String {
-    expect_in(&folder(name), command, code, part)
+    expect_in(&folder(name), &format!("{command} --verbose"), code, part)
 }
 
 /// Returns the number after some words of a report.
@@ -20,7 +20,7 @@ fn number_after(text: &str, words: &str) -> u64 {
 fn etcd_is_linearizable_and_repeats() {
     let folder = folder("etcd");
     expect_in(&folder, "new etcd --out etcd.json", 0, "written");
-    expect_in(&folder, "sweep etcd.json --seeds 0..2", 0, "run twice: the same each time");
+    expect_in(&folder, "sweep etcd.json --seeds 0..2 -v", 0, "run twice: the same each time");
     expect_in(&folder, "hunt etcd.json --seeds 0..4", 0, "verdict    pass");
     expect_in(&folder, "hunt etcd.json --seeds 0..3 --set nodes=5", 0, "verdict    pass");
 }
@@ -68,7 +68,7 @@ fn redis_loses_as_much_as_its_syncs_allow() {
 #[ignore = "needs etcd and namespaces"]
 fn a_finding_in_etcd_repeats_and_names_the_functions_of_go() {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("benches/known-bugs/found");
-    expect_in(&folder, "run etcd-first-start.json", 0, "kill after rename etcd/member/wal in wal.(*WAL).renameWAL");
+    expect_in(&folder, "run etcd-first-start.json -v", 0, "kill after rename etcd/member/wal in wal.(*WAL).renameWAL");
 }
 
 #[test]

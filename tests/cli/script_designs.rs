@@ -33,25 +33,29 @@ fn the_evidence_has_what_the_property_has_read_and_when_that_has_changed() {
       always: { agreement: (_, { saved }) => new Set(saved.map((disk) => disk.decision)).size <= 1 },
     });";
     let evidence =
-        r#"false with n1: saved.decision = "commit" (since step 3); n2: saved.decision = "abort" (since step 4)"#;
-    let report = expect_in(&with_script("evidence", script), "hunt s.js", 1, &format!("{evidence}\n"));
+        r#"false with n1: saved.decision = "commit" (since step 1); n2: saved.decision = "abort" (since step 2)"#;
+    let report = expect_in(&with_script("evidence", script), "hunt s.js", 1, &format!("{evidence}.\n"));
     assert!(report.contains(r#"has saved node { decision: "abort", at: 1 }"#), "{report}");
 }
 
 #[test]
 fn a_design_that_assumes_timing_shrinks_to_an_excerpt() {
     let folder = with_script("chord", &design("chord", false));
-    let report = expect_in(&folder, "hunt s.js --out small.json", 1, "an excerpt");
-    assert!(steps_in(&report) < 30 && report.contains("n1 <- n2  Find#1") && report.contains(r#"succ: [] -> ["n3"]"#));
+    let report = expect_in(&folder, "hunt s.js --out small.json -v", 1, "an excerpt");
+    assert!(
+        steps_in(&report) < 30
+            && report.contains(r#"n1 receives Find (id "n2") from n2"#)
+            && report.contains(r#"succ: [] -> ["n3"]"#)
+    );
     expect_in(&folder, "run small.json", 0, r#"n3: role = "failed""#);
 }
 
 #[test]
 fn a_stall_shrinks_to_the_steps_from_which_the_nodes_do_not_recover() {
     let folder = with_script("outbox", &design("outbox", false));
-    let report = expect_in(&folder, "hunt s.js --out small.json", 3, "the nodes do not recover");
+    let report = expect_in(&folder, "hunt s.js --out small.json -v", 3, "the nodes do not recover");
     let steps = &report[report.find("\nsteps").unwrap()..];
-    let commits = ["rows: [] -> [{id: 2,", "Poll#1 (after 0)", "rows: adds {id: 1,", "cursor: 0 -> 2"]
+    let commits = ["rows: [] -> [{id: 2,", "receives Poll (after 0)", "rows: adds {id: 1,", "cursor: 0 -> 2"]
         .map(|step| steps.find(step).expect(steps));
     assert!(steps_in(&report) < 30 && commits[..3].is_sorted(), "{report}");
     expect_in(&folder, "run small.json", 0, "every order is published");

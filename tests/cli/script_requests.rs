@@ -96,7 +96,7 @@ fn a_shrunk_stall_repeats_and_keeps_the_requests_that_a_repair_needs() {
     for first in [0, 20, 40] {
         let hunt = format!("hunt s.js --seeds {first}..1000 --out {first}.json");
         let report = expect_in(&folder, &hunt, 3, "no `take` has been served");
-        assert!(report.contains("asks: ack") && report.contains("repeat without progress"), "{report}");
+        assert!(report.contains(" of c1: ack") && report.contains("repeat without progress"), "{report}");
         expect_in(&folder, &format!("run {first}.json"), 0, "as expected");
 
         // Without this key, the file would get the longer pauses of a script, and so another run.

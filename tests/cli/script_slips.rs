@@ -226,11 +226,7 @@ fn none_of_sixty_slips_hides_the_bug_of_a_script() {
 fn the_correct_scripts_pass_a_default_hunt_without_a_warning() {
     for (name, ..) in MISTAKES {
         let ran = crate::splitbrain(&["hunt", &format!("examples/scripts/{name}.js")]);
-        assert!(
-            ran.code == 0 && !ran.err.contains("warning") && ran.value("seeds").starts_with("1,000"),
-            "{}",
-            ran.out
-        );
+        assert!(ran.code == 0 && !ran.err.contains("warning") && ran.out.contains(" in 1,000 seeds"), "{}", ran.out);
     }
 }
 

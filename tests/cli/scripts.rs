@@ -122,14 +122,14 @@ fn requests_give_an_actor_availability_and_nines() {
     assert!((0.85..0.95).contains(&shares[0]) && shares[1] < 0.5, "{table}");
     expect_in(
         &folder,
-        "chart s.js --vary loss=0,0.1 --measure messages --seeds 0..2 --scale 1",
+        "chart s.js --vary loss=0,0.1 --measure messages --seeds 0..2 --scale 1 -v",
         0,
         "operations: order",
     );
 
     // Each of the three nodes is needed, and each is down for a thousandth of the time.
     let (code, out, err) =
-        example("saga", &["nines", "saga", "--mtbf", "999h", "--mttr", "1h", "--out", folder.to_str().unwrap()]);
+        example("saga", &["nines", "saga", "-v", "--mtbf", "999h", "--mttr", "1h", "--out", folder.to_str().unwrap()]);
     let parts = ["99.7", "textbook   2.52 nines", "stock down", "500ms: order"];
     assert!(code == 0 && parts.iter().all(|part| out.contains(part)), "{out}{err}");
 

@@ -61,7 +61,7 @@ fn an_expectation_that_is_not_met_suggests_a_sweep() {
 
 #[test]
 fn a_sweep_says_what_its_seeds_showed_and_how_often_bugs_acted() {
-    let ran = splitbrain(&["sweep", VOTE_NOT_PERSISTED, "--seeds", "0..20"]);
+    let ran = splitbrain(&["sweep", VOTE_NOT_PERSISTED, "--seeds", "0..20", "-v"]);
     assert_eq!(ran.code, 0, "{}", ran.out);
     assert_eq!(ran.value("expected"), "a violation of durable-before-send, of at least one seed:");
     let line = ran.out.lines().find(|line| line.contains("violated as expected")).expect(&ran.out);

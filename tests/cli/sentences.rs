@@ -401,3 +401,16 @@ fn explain_has_a_sentence_that_runs_for_each_verb_without_a_kind() {
         assert!(example.contains(verb) && ran.code == 0, "{example}: {}{}", ran.out, ran.err);
     }
 }
+
+#[test]
+fn a_new_scenario_in_yaml_has_sentences_and_runs_like_that_in_json() {
+    let here = crate::folder("new-yaml");
+    let [yaml, json] = ["x.yaml", "x.json"].map(|name| {
+        crate::expect_in(&here, &format!("new raft --out {name}"), 0, name);
+        let report = crate::expect_in(&here, &format!("run {name}"), 0, "Every guarantee held");
+        report.lines().find(|line| line.starts_with("digest")).unwrap().to_owned()
+    });
+    let text = std::fs::read_to_string(here.join("x.yaml")).unwrap();
+    assert!(text.contains("\nprotocol: raft\n") && text.contains("\n  - crash random every "), "{text}");
+    assert_eq!(yaml, json);
+}

@@ -45,9 +45,15 @@ impl Project {
         self
     }
 
+    /// Runs a command, with the whole report if it has a short one too.
     #[track_caller]
     pub fn expect(&self, command: &str, code: i32, part: &str) -> String {
-        expect_in(&self.0, command, code, part)
+        match command.split_once(' ') {
+            Some((verb @ ("run" | "sweep" | "hunt" | "shrink"), rest)) => {
+                expect_in(&self.0, &format!("{verb} --verbose {rest}"), code, part)
+            }
+            _ => expect_in(&self.0, command, code, part),
+        }
     }
 }
 
@@ -282,5 +288,5 @@ fn recorded_results_are_not_used_for_a_changed_server() {
 fn the_new_scenario_passes_and_repeats() {
     let folder = folder("servers new");
     expect_in(&folder, "new servers --out s.json", 0, "written");
-    expect_in(&folder, "sweep s.json --seeds 0..2", 0, "run twice: the same each time");
+    expect_in(&folder, "sweep s.json --seeds 0..2 -v", 0, "run twice: the same each time");
 }

@@ -143,7 +143,7 @@ fn a_hunt_depends_only_on_the_number_of_shards() {
             .sum();
         assert!(merged.code == 1 && seeds >= 3 && seeds > failures.len() as u64, "{}", merged.out);
         for failure in failures {
-            let repeated = shell(&first, failure["repeat"].as_str().unwrap());
+            let repeated = shell(&first, &format!("{} --json", failure["repeat"].as_str().unwrap()));
             assert!(
                 repeated.code == 1 && repeated.out.contains(failure["evidence"].as_str().unwrap()),
                 "{}",
@@ -165,7 +165,11 @@ fn a_recorded_hunt_is_the_plain_one_and_small_shards_share_the_plans() {
 
     shards(&place, words, 6);
     let merged = run(&place, "merge r");
-    assert!(merged.code == 0 && merged.out.contains("60 ran") && !merged.out.contains("got no seed"), "{}", merged.out);
+    assert!(
+        merged.code == 0 && merged.out.contains("in 60 seeds") && !merged.out.contains("got no seed"),
+        "{}",
+        merged.out
+    );
 }
 
 /// Runs a printed command as the user would.
@@ -239,7 +243,7 @@ fn results_of_other_work_are_refused() {
 
     edit(&place.join("mine.json"), |text| format!("// a comment\n{text}"));
     assert_eq!(run(&place, "sweep ./mine.json --seeds 0..=3 -j 1 --json --shard=2/2 --results=r").json()["ran"], 2);
-    assert_eq!(run(&place, "merge r").out.matches("0..4 (4)").count(), 1);
+    assert_eq!(run(&place, "merge r").out.matches(" in 4 seeds").count(), 1);
     edit(&place.join("mine.json"), |text| text.replace("\"about\": \"", "\"about\": \"new "));
     refuses(words, "another scenario of the same name");
 

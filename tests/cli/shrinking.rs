@@ -9,9 +9,9 @@ fn out(name: &str) -> String {
 #[test]
 fn a_shrunk_run_is_a_schedule_that_fails_in_the_same_way() {
     let (path, other) = (out("shrunk.json"), out("shrunk-again.json"));
-    let ran = splitbrain(&["shrink", TWO_LEADERS, "--out", &path]);
+    let ran = splitbrain(&["shrink", TWO_LEADERS, "--out", &path, "-v"]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{}", ran.out);
-    assert!(ran.value("verdict").starts_with("violated election-safety: two leaders in t1"), "{}", ran.out);
+    assert!(ran.out.contains("The run violated election-safety: two leaders in term 1"), "{}", ran.out);
     assert_eq!(ran.value("now"), "3 nodes, 8 steps");
     let again = splitbrain(&["run", &path]);
     assert_eq!((again.code, again.value("verdict")), (0, "as expected: election-safety was violated"));
@@ -31,7 +31,7 @@ fn a_shrunk_run_is_a_schedule_that_fails_in_the_same_way() {
         assert_eq!((same.code, std::fs::read_to_string(&other).unwrap() == text), (0, true), "{jobs} threads");
     }
     // A schedule can be shrunk too, and there is nothing left to remove.
-    let small = splitbrain(&["shrink", &path, "--out", &other]);
+    let small = splitbrain(&["shrink", &path, "--out", &other, "-v"]);
     assert_eq!((small.code, small.value("now")), (0, "3 nodes, 8 steps"), "{}", small.out);
 }
 
@@ -57,11 +57,12 @@ fn a_stall_and_a_broken_limit_remain_scenarios() {
     let late = r#"{ "about": "x", "protocol": "raft", "nodes": 5, "run": { "for": "5s" },
         "faults": [{ "crash": { "at": "1s", "target": "leader", "for": "1s" } }],
         "expect": { "leader-within": "1ms" } }"#;
-    for (name, text, verdict) in [("stall", stall, "stalled: "), ("late", late, "violated leader-within: ")] {
+    for (name, text, verdict) in [("stall", stall, "the cluster never recovered: "), ("late", late, "without a leader")]
+    {
         let path = out(&format!("shrunk-{name}.json"));
         let ran = splitbrain(&["shrink", &file(name, text), "--out", &path]);
         assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{name}: {}", ran.out);
-        assert!(ran.value("verdict").starts_with(verdict), "{name}: {}", ran.out);
+        assert!(ran.out.lines().nth(1).unwrap().contains(verdict), "{name}: {}", ran.out);
         let again = splitbrain(&["run", &path]);
         assert_eq!(again.code, 0, "{name}: {}{}", again.out, again.err);
     }
@@ -104,7 +105,7 @@ fn a_rare_failure_shrinks_from_its_own_seed() {
         "faults": [{ "crash": { "at": "1s", "chance": 0.001, "target": "n1", "for": "forever" } }]
     }"#;
     let path = out("shrunk-rare.json");
-    let ran = splitbrain(&["shrink", &file("rare", scenario), "--seed", "1771", "--out", &path]);
+    let ran = splitbrain(&["shrink", &file("rare", scenario), "--seed", "1771", "--out", &path, "-v"]);
     assert!(ran.value("now").contains(" 1 client,"), "{}{}", ran.out, ran.err);
     assert_eq!(splitbrain(&["run", &path]).code, 0, "{}", ran.out);
 }
@@ -120,28 +121,16 @@ fn numbered(report: &str) -> Vec<(u64, String)> {
 }
 
 #[test]
-fn steps_and_nodes_have_the_same_names_as_in_the_trace() {
-    for (name, names) in
-        [("two-phase-commit/bugs/forgets-after-one-ack", true), ("raft/bugs/identical-timeouts", false)]
-    {
-        let path = out("numbered.json");
-        let shrunk = splitbrain(&["shrink", name, "--out", &path]);
-        let trace = splitbrain(&["trace", &path, "--why"]).out;
-        let whole = splitbrain(&["trace", &path, "--format", "json"]).out;
-        let lines: Vec<String> =
-            trace.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
+fn steps_count_from_one_and_nodes_have_one_name_as_in_the_trace() {
+    let path = out("numbered.json");
+    let shrunk = splitbrain(&["shrink", "two-phase-commit/bugs/forgets-after-one-ack", "--out", &path]).out;
+    let trace = splitbrain(&["trace", &path, "--why"]).out;
 
-        let steps = numbered(&shrunk.out);
-        assert!(steps.len() > 5, "{}", shrunk.out);
-        for (number, text) in steps {
-            let is_told = |line: &String| line.starts_with(&format!("{number} ")) && line.ends_with(&text);
-            assert!(lines.iter().any(is_told), "{number} {text}: {trace}");
-
-            let mut events = whole.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
-            let event = events.find(|event| event["step"] == number).unwrap();
-            assert!(text.starts_with(event["node"].as_str().unwrap()), "{number} {text}: {event}");
-        }
-        assert_eq!([&shrunk.out, &trace].map(|text| text.contains("s1 is n2, s2 is n3")), [names; 2]);
+    let steps = numbered(&shrunk);
+    assert!(steps.len() > 5 && steps.iter().zip(1..).all(|((number, _), next)| *number == next), "{shrunk}");
+    assert_eq!(steps, numbered(&trace));
+    for text in [shrunk, trace] {
+        assert!(!text.split(|it: char| !it.is_alphanumeric()).any(|word| ["s1", "s2"].contains(&word)), "{text}");
     }
 }
 
@@ -153,7 +142,10 @@ fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
 
     let why = splitbrain(&["trace", "raft/bugs/identical-timeouts", "--why"]);
     let (_, cycle) = why.out.split_once("then steps like these repeat without progress").unwrap();
-    assert!(cycle.contains("election timer fires") && cycle.contains("refuses its vote"), "{cycle}");
+    assert!(
+        cycle.contains("the election timer of n1 fires") && cycle.contains("MISTAKE n1 computes `timeout`"),
+        "{cycle}"
+    );
 }
 
 /// The election that deposes the leader looks like the first one. Only the times show that it comes too early.
@@ -163,9 +155,13 @@ fn a_lost_leadership_is_told_with_its_times() {
     let shrunk = crate::charting::in_folder(&crate::folder("lost"), command).out;
     assert!(shrunk.contains("n1 led only from 197ms to 422ms"), "{shrunk}");
 
-    let steps: Vec<&str> = shrunk.lines().filter(|line| line.contains("s  n")).map(|line| line[6..].trim()).collect();
-    let last = ["0.406s  n2 <- n1 leads term 1", "0.419s  n2 election timer fires", "0.422s  n1 <- n2 asks for votes"];
-    assert!(steps[steps.len() - 3..].iter().zip(last).all(|(step, expected)| step.starts_with(expected)), "{shrunk}");
+    assert!(shrunk.contains("MISTAKE n2 leaves something out: a correct node also restarts its election timer"));
+    let last = [
+        "0.406s  n2 hears that n1 leads term 1",
+        "0.419s  the election timer of n2 fires",
+        "0.422s  n1 hears that n2 asks for votes",
+    ];
+    assert!(last.map(|step| shrunk.rfind(step).expect(&shrunk)).is_sorted(), "{shrunk}");
 }
 
 /// Without the answers of the backends, a correct balancer also sends everything to one of them.

@@ -83,8 +83,11 @@ fn a_shrunk_failure_names_the_settings_that_it_needs() {
     let set =
         r#"config={"roles":{"apart":{"proposers":2,"acceptors":3}},"patience":"123ms","bugs":["own-value-kept"]}"#;
     let ran = splitbrain(&["hunt", "paxos", "--set", "nodes=5", "--set", set, "--out", &crate::file("shrunk", "")]);
-    let settings = ran.value("settings");
-    assert!(settings.contains("own-value-kept") && !settings.contains("patience"), "{}", ran.out);
+    assert!(
+        ran.value("bug").starts_with("own-value-kept") && !ran.value("cluster").contains("patience"),
+        "{}",
+        ran.out
+    );
     assert!(ran.out.contains("had to propose") && !ran.value("required").is_empty(), "{}", ran.out);
 }
 

@@ -64,8 +64,10 @@ fn the_slow_start_of_a_program_shrinks_to_one_step() {
         return;
     }
 
-    let steps = |label| hunted.value(label).rsplit(", ").next().unwrap().split(' ').next().unwrap().parse::<u64>();
-    assert!(steps("before").unwrap() > 20 && steps("now").unwrap() <= 4, "{said}");
+    let whole = run(&place, "maelstrom test -w echo --bin ./node --node-count 1 --time-limit 2 --json").json();
+    let is_step = |line: &&str| line.get(..4).is_some_and(|number| number.trim().parse::<u64>().is_ok());
+    let steps = hunted.out.lines().filter(is_step).count();
+    assert!(whole["steps"].as_u64().unwrap() > 20 && (1..=4).contains(&steps), "{said}");
     assert!(std::fs::read_to_string(place.join(hunted.value("written"))).unwrap().contains("until_idle"));
     let again = run(&place, hunted.value("repeat").split_once(' ').unwrap().1);
     assert!(again.value("verdict").starts_with("as expected: "), "{}", again.out);

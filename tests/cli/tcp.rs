@@ -11,7 +11,7 @@ fn run(scenario: &str, changes: &[&str], more: &[&str]) -> Ran {
 
 fn chart(name: &str, line: &str) -> (Ran, Vec<f64>) {
     let here = folder(&format!("tcp-{name}"));
-    let ran = in_folder(&here, &format!("chart {line} --name it --scale 1 --quiet"));
+    let ran = in_folder(&here, &format!("chart {line} --name it --scale 1 --quiet -v"));
     assert_eq!(ran.code, 0, "{line}: {}", ran.err);
     (ran, values(&here, "it").iter().map(|row| row.3).collect())
 }

@@ -223,8 +223,8 @@ fn one_run_that_is_interrupted_says_how_far_it_came() {
     let long = file("long", raft(r#""run": { "for": "100000000s", "events": 100000000000 }"#));
     let ran = interrupt(start(&["run", &long]), "INT");
     assert_eq!((ran.code, ran.value("verdict")), (130, "undecided"), "{}", ran.out);
-    assert!(ran.out.starts_with(&format!("splitbrain run {long} --seed 0\n\n")), "{}", ran.out);
-    assert!(ran.out.contains("interrupted at ") && ran.out.contains("\nchecked "), "{}", ran.out);
+    assert_eq!(ran.value("repeat"), format!("splitbrain run {long} --seed 0"));
+    assert!(ran.out.contains("interrupted at ") && ran.value("clients").contains("succeeded"), "{}", ran.out);
     // An incomplete run has no result, so no file is written.
     let out = folder("interrupted-out");
     let ran = interrupt(start(&["run", &long, "--json", "--out", out.to_str().unwrap()]), "TERM");

@@ -13,7 +13,7 @@ fn scenario(protocol: &str, mut faults: Vec<Value>, config: Value) -> String {
 }
 
 fn run(faults: &[&str], config: Value) -> Ran {
-    splitbrain(&["run", &scenario("raft", faults.iter().map(|fault| json!(fault)).collect(), config)])
+    splitbrain(&["run", &scenario("raft", faults.iter().map(|fault| json!(fault)).collect(), config), "-v"])
 }
 
 #[test]

@@ -216,7 +216,7 @@ fn a_packed_failure_can_be_inspected_after_its_program_has_gone() {
     assert_eq!(elsewhere.expect("replay p.tar.gz p.tar.gz", 1, "").matches("the run is the same").count(), 2);
     elsewhere.expect("inspect p.tar.gz -- cat k1", 2, "the archive lacks `cat`");
     shell(&elsewhere, "mkdir archives; cp p.tar.gz archives");
-    elsewhere.expect("replay archives", 1, "archives/p.tar.gz: still fails");
+    elsewhere.expect("replay archives", 1, "archives/p.tar.gz still fails");
     elsewhere.expect("shrink p.tar.gz", 2, "this is a packed failure");
 
     shell(

@@ -74,9 +74,10 @@ fn a_sweep_that_passes_counts_the_writes_that_it_has_lost() {
     };
     let most = lost("0").max(lost("1"));
 
-    let swept = splitbrain(&[&["sweep", "redis-cache", "--seeds", "0..2"], &settings[..]].concat());
+    let swept = splitbrain(&[&["sweep", "redis-cache", "--seeds", "0..2", "-v"], &settings[..]].concat());
     assert_eq!(swept.code, 0);
     assert!(swept.out.contains(&format!("acknowledged writes lost: up to {most}, in 2 of 2 seeds")), "{}", swept.out);
+    assert!(swept.out.lines().nth(1).unwrap().contains("but 2 of them lost acknowledged writes"), "{}", swept.out);
 }
 
 #[test]

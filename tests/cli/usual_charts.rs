@@ -14,7 +14,8 @@ fn a_heat_map_is_the_same_from_options_and_from_a_short_file() {
     let vary = "--vary loss=0:0.5:0.25 --vary election_timeout=75ms..150ms,300ms..600ms";
     let ran = in_folder(&here, &format!("chart raft --heat {vary} --seeds 0..2 {QUICK}"));
     assert_eq!(ran.code, 0, "{}", ran.err);
-    let rows: Vec<Vec<&str>> = ran.out.lines().skip(3).take(3).map(|line| line.split("  ").collect()).collect();
+    let table = ran.out.lines().skip_while(|line| !line.starts_with("election timeout"));
+    let rows: Vec<Vec<&str>> = table.take(3).map(|line| line.split("  ").collect()).collect();
     assert_eq!(rows.iter().map(|row| row[0]).collect::<Vec<_>>(), ["election timeout [ms]", "300–600", "75–150"]);
 
     let shown = texts(&here, "it");
@@ -82,7 +83,8 @@ fn a_timeline_counts_successes_and_failures_and_names_faults_and_leaders() {
 
     let shown = texts(&here, "it").join("\n");
     let leader = format!("{} leads", run["elected"][0]["node"].as_str().unwrap());
-    assert!([&leader, "n1, n2, n3 down", "one run, seed 7"].iter().all(|text| shown.contains(text)), "{shown}");
+    assert!([&leader, "n1, n2, n3 down", "in one run"].iter().all(|text| shown.contains(text)), "{shown}");
+    assert!(std::fs::read_to_string(here.join("output/charts/it.svg")).unwrap().contains("one run, seed 7"));
 }
 
 /// A request and its reply each take one latency.
@@ -153,7 +155,8 @@ fn wrong_options_for_a_chart_are_named() {
 fn messages_are_counted_with_one_client_unless_the_clients_are_set() {
     let here = folder("chart-one-client");
     let caption = |options: &str| {
-        let ran = in_folder(&here, &format!("chart raft 2pc --compare --measure messages --seed 0 --scale 1{options}"));
+        let ran =
+            in_folder(&here, &format!("chart raft 2pc --compare --measure messages --seed 0 --scale 1 -v{options}"));
         assert_eq!(ran.code, 0, "{}", ran.err);
         ran.value("set-up").to_owned()
     };

@@ -11,7 +11,7 @@ fn a_run_becomes_one_page_without_links() {
     let (one, other) = (path("one.html"), path("other.html"));
     let ran = splitbrain(&["view", TWO_LEADERS, "--out", &one]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{}", ran.out);
-    assert!(ran.value("violation").starts_with("in step 263"), "{}", ran.out);
+    assert!(ran.value("failure").ends_with("two leaders in term 7: n3 and n2"), "{}", ran.out);
     let page = std::fs::read_to_string(&one).unwrap();
     assert!(page.starts_with("<!doctype html>") && page.trim_end().ends_with("</html>"));
     // It loads nothing from elsewhere.
@@ -20,7 +20,7 @@ fn a_run_becomes_one_page_without_links() {
     assert!(std::fs::read_to_string(&other).unwrap() == page, "the page differs");
     // A long run without a violation.
     let ran = splitbrain(&["view", HAPPY_PATH, "--seed", "7", "--out", &other]);
-    assert_eq!((ran.code, ran.out.contains("violation")), (0, false), "{}", ran.out);
+    assert_eq!((ran.code, ran.out.contains("failure")), (0, false), "{}", ran.out);
     assert!(std::fs::metadata(&other).unwrap().len() < 2_000_000, "the page is too large");
 }
 

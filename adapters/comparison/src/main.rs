@@ -1,6 +1,6 @@
 //! All commands of splitbrain, for the built-in protocols and for all libraries in `adapters`.
 //!
-//! `charts/` contains experiments that compare them. `docs/library-under-test.md` shows the results.
+//! `charts/` contains experiments that compare them. `adapters/README.md` shows the results.
 
 use splitbrain::prelude::replayed_entry;
 use splitbrain_omnipaxos::OmniNode;

@@ -16,7 +16,7 @@
 //! **Random timeouts.** raft-rs draws its election timeouts from the generator of the thread. After every call, this
 //! crate replaces the timeout with one that the simulator has drawn (`RaftRs::draw_timeout`).
 //!
-//! `docs/library-under-test.md` lists the bugs and pitfalls of the library that this crate has found.
+//! `adapters/README.md` lists the bugs and pitfalls of the library that this crate has found.
 
 mod config;
 mod convert;

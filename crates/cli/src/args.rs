@@ -133,7 +133,7 @@ pub(crate) struct RunArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
-    /// Show every check and every counter, also of a run that passes
+    /// Also show the set-up, every check and every counter
     #[arg(long, short)]
     pub verbose: bool,
     /// Also run the same seed without faults, and compare the results

@@ -41,7 +41,7 @@ pub(crate) fn fill_in(file: &mut ExperimentFile) {
     }
     for axis in [&mut file.x, &mut file.y].into_iter().flatten() {
         if axis.name.is_empty() {
-            axis.name = varied_path(axis).map(name_of_path).unwrap_or_default();
+            axis.name = varied_path(axis).map(|path| name_of_path(path, &file.scenario)).unwrap_or_default();
         }
     }
 

@@ -5,8 +5,8 @@ use crate::file::{ChartKind, Series};
 use crate::load::Experiment;
 use crate::short::text_of_value;
 use crate::values::{per_cent, range_in_millis};
-use serde_json::Value;
-use splitbrain_scenario::full_path;
+use serde_json::{Map, Value};
+use splitbrain_scenario::{Sentence, full_path};
 
 /// The paths whose keys alone would not say what they are.
 const NAMES: [(&str, &str); 18] = [
@@ -29,11 +29,13 @@ const NAMES: [(&str, &str); 18] = [
     ("config.virtual_nodes", "number of virtual nodes"),
     ("config.bugs", "planted bugs"),
 ];
+/// The verbs of faults that are nouns too.
+const NOUNS: [&str; 8] = ["crash", "pause", "partition", "restart", "cut", "loss", "delay", "disk-stall"];
 /// The largest number of series that a title names.
 const SERIES_IN_TITLE: usize = 3;
 
-/// Returns a noun phrase for a path: `faults[0].crash.for` is the duration of the crash.
-pub(crate) fn name_of_path(path: &str) -> String {
+/// Returns a noun phrase for a path in a scenario: `faults[0].crash.for` is the duration of the crash.
+pub(crate) fn name_of_path(path: &str, scenario: &Map<String, Value>) -> String {
     let path = full_path(path);
     if let Some((_, name)) = NAMES.iter().find(|(known, _)| *known == path) {
         return (*name).to_owned();
@@ -41,16 +43,26 @@ pub(crate) fn name_of_path(path: &str) -> String {
 
     // `latency.constant` is simply the latency.
     let is_key = |part: &&str| !["", "constant"].contains(part) && part.parse::<usize>().is_err();
-    let keys: Vec<&str> = path.split(['.', '[', ']']).filter(is_key).collect();
+    let mut keys: Vec<&str> = path.split(['.', '[', ']']).filter(is_key).collect();
+    // The path into a sentence need not repeat its verb.
+    if let Some(verb) = verb_of_fault(&path, scenario).filter(|verb| keys.get(1) != Some(verb)) {
+        keys.splice(1..1, (keys.len() == 2).then_some(verb));
+    }
+    let the = |fault: &str| if NOUNS.contains(&fault) { format!("the {fault}") } else { format!("the {fault} fault") };
     let name = match keys[..] {
-        ["faults", fault, "for"] => format!("duration of the {fault} fault"),
-        ["faults", fault, "at"] => format!("start of the {fault} fault"),
+        ["faults", fault] => fault.to_owned(),
+        ["faults", fault, "for"] => format!("duration of {}", the(fault)),
+        ["faults", fault, "at"] => format!("start of {}", the(fault)),
         ["faults", fault, "every"] => format!("time between {fault} faults"),
-        ["faults", fault, "seeds"] => format!("probability of the {fault} fault"),
-        ["faults", fault, "shape", "isolate"] => format!("target of the {fault} fault"),
+        ["faults", fault, "seeds"] => format!("probability of {}", the(fault)),
+        ["faults", fault, "shape", "isolate"] => format!("target of {}", the(fault)),
+        ["config", "r"] | ["r"] => "read quorum".to_owned(),
+        ["config", "w"] | ["w"] => "write quorum".to_owned(),
+        ["config", "n"] | ["n"] => "number of replicas".to_owned(),
+        ["participants"] => "number of participants".to_owned(),
         ["faults", "slow", "takes"] => "time of a slow step".to_owned(),
         ["faults", "disk-slow", "sync"] => "time of a slow sync".to_owned(),
-        ["faults", fault, ref inner @ ..] if !inner.is_empty() => format!("{} of the {fault} fault", inner.join(" ")),
+        ["faults", fault, ref inner @ ..] if !inner.is_empty() => format!("{} of {}", inner.join(" "), the(fault)),
         ["network", "overrides", _, "network", ref inner @ ..]
         | ["network", "overrides", "network", ref inner @ ..] => {
             format!("{} of some links", inner.join(" "))
@@ -60,6 +72,16 @@ pub(crate) fn name_of_path(path: &str) -> String {
         _ => keys.join(" "),
     };
     name.replace('_', " ")
+}
+
+/// Returns the verb of the fault into which a path leads.
+fn verb_of_fault(path: &str, scenario: &Map<String, Value>) -> Option<&'static str> {
+    let index: usize =
+        path.strip_prefix("faults")?.split(['.', '[', ']']).find(|part| !part.is_empty())?.parse().ok()?;
+    Sentence::verbs().into_iter().find(|verb| match scenario.get("faults").and_then(|faults| faults.get(index)) {
+        Some(Value::String(sentence)) => sentence.split_whitespace().next() == Some(verb),
+        other => other.is_some_and(|fault| fault.get(verb).is_some()),
+    })
 }
 
 /// Returns the part of a series' name that stands for one of its settings.
@@ -90,7 +112,7 @@ fn setting_in_words(experiment: &Experiment, path: &str, value: &Value) -> Strin
         (None, Some((low, high))) if low < high => format!("{low}–{high} ms"),
         _ => text_of_value(value),
     };
-    format!("{}: {text}", name_of_path(path).trim_start_matches("number of "))
+    format!("{}: {text}", name_of_path(path, &experiment.file.scenario).trim_start_matches("number of "))
 }
 
 /// Returns the title of a chart. It is a noun phrase, because no one question suits the names of all metrics.

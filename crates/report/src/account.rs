@@ -1,28 +1,31 @@
 //! The parts of a report that the summary of a run lacks: its story, its reasons, and whether its clients lasted.
 
 use crate::examined::Examined;
-use crate::shrunk::aliases;
+use crate::shrunk::other_names;
+use crate::steps::Steps;
 use crate::table::number;
-use crate::told::{Teller, described};
-use crate::why::Why;
+use crate::vocabulary::Vocabulary;
 use serde_json::{Value, json};
-use splitbrain_core::node::{Nanos, PlantedBug, SortedMap};
+use splitbrain_core::node::{Nanos, PlantedBug};
 use splitbrain_core::spec::pattern::times;
-use splitbrain_core::spec::story::{Sentence, by_number};
+use splitbrain_core::spec::story::Sentence;
 use splitbrain_engine::observe::story::{Disruption, Story};
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_scenario::Runnable;
+
+/// The step of an event that has only a time. It follows all steps of that time.
+pub(crate) const BETWEEN_STEPS: u64 = u64::MAX;
 
 /// The story of a run.
 #[derive(Default)]
 pub struct Account {
     story: Vec<Sentence>,
+    pub(crate) vocabulary: Vocabulary,
     aliases: Option<String>,
     /// `None` if the scenario has its own, or if the protocol has only one.
     workload: Option<Workload>,
     /// The time at which the clients had no operations left, if a fault lasted longer.
-    ran_out: Option<Nanos>,
+    pub(crate) ran_out: Option<Nanos>,
     /// The end of the period that the family's summaries are about, if the run went on after it.
     period: Option<Nanos>,
     /// The number of those summaries, which end the story.
@@ -63,7 +66,8 @@ impl Account {
         let file = &ready.scenario().file;
         Account {
             story: story.lines(),
-            aliases: aliases(&ready.harness()),
+            vocabulary: Vocabulary::of(&ready.harness()),
+            aliases: other_names(&ready.harness()),
             workload: Workload::of(ready),
             ran_out: summary.ran_out(story, file.run.length).filter(|_| is_whole && !file.workload.once),
             period: story.period().filter(|end| *end < summary.time),
@@ -88,27 +92,12 @@ impl Account {
         self.remedy = Some((options, rises));
     }
 
-    /// Notes the steps of an explanation in which planted bugs take effect. `bugs` describes them.
-    pub fn add_mistakes(&mut self, recording: &Recording, why: &Why, bugs: &[PlantedBug]) {
-        const STEPS_NAMED: usize = 4;
-        let teller = Teller::of(recording, why.correction.as_ref());
-        let place = |line: usize| {
-            let Line { step, node, .. } = &recording.lines[line];
-            format!("{}{}", number(*step), node.map_or(String::new(), |node| format!(" at {node}")))
-        };
-
-        let mut places: SortedMap<String, Vec<String>> = SortedMap::new();
-        for step in why.explanation.all_steps().map(|line| teller.step(line)) {
-            step.mistakes.into_iter().for_each(|bug| places.entry(bug).or_default().push(place(step.line)));
-        }
-        for (bug, mut places) in places {
-            places.dedup();
-            let steps = by_number(places.len(), "step", "steps");
-            let more = if places.len() > STEPS_NAMED { ", and later ones" } else { "" };
-            places.truncate(STEPS_NAMED);
-            self.mistakes.extend([described(&bug, bugs), format!("in {steps} {}{more}", places.join(", "))]);
-        }
-        self.mistakes.extend(why.correction.iter().map(|it| format!("in step {}, {}", place(it.line), it.text)));
+    /// Notes the first mistake among the steps of a failure. `bugs` describes the planted bugs.
+    pub fn add_mistake(&mut self, steps: &Steps, bugs: &[PlantedBug]) {
+        let Some(row) = steps.first_mistake().or(steps.rows.iter().find(|row| !row.bugs.is_empty())) else { return };
+        let when = if row.time > Nanos::ZERO { format!("at {}, ", row.time.rounded()) } else { String::new() };
+        self.mistakes.extend(row.mistake.first().map(|mistake| format!("{when}{mistake}")));
+        self.mistakes.extend(row.bugs.iter().map(|bug| format!("that is the planted bug {}", described(bug, bugs))));
     }
 
     /// Says who raises the term, and what ends that.
@@ -124,14 +113,22 @@ impl Account {
             .collect()
     }
 
-    pub(crate) fn story(&self) -> Vec<String> {
-        let has_times = self.story.iter().filter_map(|line| line.at).any(|at| at.time > Nanos::ZERO);
-        let line = |sentence: &Sentence| match sentence.at {
-            Some(at) if has_times => format!("{:<7} {}", at.time.rounded(), sentence.text),
-            Some(at) => format!("{:<7} {}", at.to_string(), sentence.text),
-            None => sentence.text.clone(),
+    /// Tells the story, with further events at their times.
+    pub(crate) fn story(&self, events: Vec<Sentence>) -> Vec<String> {
+        let mut story = self.story.clone();
+        for event in events {
+            story.insert(story.iter().take_while(|line| line.at.is_some() && line.at <= event.at).count(), event);
+        }
+
+        let has_times =
+            story.iter().filter_map(|line| line.at).any(|at| at.time > Nanos::ZERO || at.step == BETWEEN_STEPS);
+        let line = |Sentence { at, text, .. }: &Sentence| match at {
+            Some(at) if has_times && at.time == Nanos::ZERO => format!("{:<7} {}", "0s", self.vocabulary.spell(text)),
+            Some(at) if has_times => format!("{:<7} {}", at.time.rounded(), self.vocabulary.spell(text)),
+            Some(at) => format!("{:<7} {}", at.to_string(), self.vocabulary.spell(text)),
+            None => self.vocabulary.spell(text),
         };
-        let mut lines: Vec<String> = self.story.iter().map(line).collect();
+        let mut lines: Vec<String> = story.iter().map(line).collect();
 
         let first = lines.len() - self.summaries;
         for (place, summary) in lines[first..].iter_mut().enumerate() {
@@ -152,11 +149,9 @@ impl Account {
 
     /// Says if the clients have missed a part of the faults.
     pub(crate) fn of_clients(&self) -> Vec<String> {
-        let Some(time) = self.ran_out else { return Vec::new() };
-        vec![
-            format!("they ran out of operations at {}, before the faults ended;", time.rounded()),
-            "their figures cover only the time until then: raise `workload.operations`".to_owned(),
-        ]
+        let advice =
+            |time: Nanos| format!("they had no more operations after {}: raise `workload.operations`", time.rounded());
+        self.ran_out.map(advice).into_iter().collect()
     }
 
     /// Adds itself to the result of [`json::run`](crate::json::run).
@@ -171,6 +166,12 @@ impl Account {
             report["clients"]["ran_out_ns"] = json!(time.0);
         }
     }
+}
+
+/// Returns the name of a planted bug, with its description if it is one of `known`.
+pub(crate) fn described(bug: &str, known: &[PlantedBug]) -> String {
+    let known = known.iter().find(|known| known.name == bug);
+    known.map_or_else(|| bug.to_owned(), |known| format!("{bug}: {}", known.about))
 }
 
 fn as_json(Sentence { at, text, .. }: &Sentence) -> Value {

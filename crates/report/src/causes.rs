@@ -71,7 +71,7 @@ pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &str) -> 
             steps.get_mut(name).into_iter().for_each(|steps| steps.push(begin));
         }
     }
-    turns.extend(changes_of_role(recording));
+    turns.extend(changes_of_role(recording).into_iter().filter(|change| *change < end));
     turns.compact_sort();
     let mut by_name: Vec<Vec<usize>> = steps.into_values().collect();
     by_name.iter_mut().for_each(Vec::dedup);

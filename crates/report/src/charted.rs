@@ -1,6 +1,7 @@
 //! Reports the results of an experiment as text and JSON.
 
 pub mod amounts;
+mod answer;
 pub mod axis;
 pub mod caption;
 pub mod dot;
@@ -10,15 +11,15 @@ pub mod target;
 pub mod timeline;
 
 use crate::json::ENGINE;
-use crate::run::{program, quoted_path};
+use crate::run::{Outages, program, quoted_path};
+use crate::sheet::{Sheet, capitalised, sentence};
 use crate::table::count;
 use numbers::Numbers;
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_experiment::{
-    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, Vacuity, bounds, caveats, drawn, findings,
-    vacuities,
+    Bound, ChartKind, ControlFinding, Expectation, Experiment, Finding, Measured, Vacuity, bounds, caveats, drawn,
+    findings, vacuities,
 };
 use splitbrain_scenario::Finished;
 use splitbrain_scenario::VerdictKind;
@@ -41,6 +42,8 @@ pub struct Results {
     pub vacuous: Vec<String>,
     /// The same reasons, with the series and the plots whose values must not be shown.
     pub hidden: Vec<Vacuity>,
+    /// What the first plot shows, in one sentence.
+    pub summary: String,
     /// The measured values.
     pub numbers: Numbers,
     /// Where each series keeps the target.
@@ -66,6 +69,11 @@ impl Results {
                 .collect(),
             caveats: caveats(experiment, measured),
             controls,
+            summary: if experiment.file.chart == ChartKind::Timeline {
+                String::new()
+            } else {
+                answer::answer(&shown[0])
+            },
             numbers: Numbers::of_plots(&shown),
             answers: target::answers(&shown[0]),
             set_up: caption::phrases(experiment, &shown),
@@ -78,6 +86,8 @@ impl Results {
     /// Replaces the numbers by those of the one run that a timeline shows.
     pub fn show_run(&mut self, experiment: &Experiment, run: &Finished) {
         self.numbers = Numbers::of_timeline(&Timeline::of(experiment, run));
+        let outages = Outages::of(&run.observations.requests, &run.summary).clause();
+        self.summary = outages.map_or("The clients saw no outage".to_owned(), |clause| capitalised(&clause));
         self.set_up = caption::phrases(experiment, &[]);
         // There is nothing to say about other runs.
         self.bounds.clear();
@@ -108,7 +118,7 @@ impl Results {
         warnings
     }
 
-    /// Returns what a caption has no room for, each line with its heading.
+    /// Returns the method and the statistics, each line with its heading.
     pub fn details(&self, experiment: &Experiment) -> Vec<(&'static str, String)> {
         let file = &experiment.file;
         let mut lines = vec![("about", file.about.clone())];
@@ -126,24 +136,35 @@ impl Results {
         lines
     }
 
-    /// Formats the question, the numbers, the results and the files written.
-    pub fn text(&self, experiment: &Experiment, written: &[PathBuf]) -> String {
-        let mut lines = vec![format!("chart      {}: {}", experiment.id, experiment.file.question)];
-        for table in self.numbers.tables.iter().filter(|table| !table.is_empty()) {
-            lines.push(String::new());
-            lines.extend(table.iter().cloned());
+    /// Formats the answer, the numbers and the files written. `verbose` adds the details.
+    pub fn text(&self, experiment: &Experiment, written: &[PathBuf], verbose: bool) -> String {
+        let mut sheet = Sheet::new(verbose);
+        let answer = self.vacuous.first().map(|reason| format!("This chart shows nothing for {reason}"));
+        let answer = answer.or(Some(self.summary.clone()).filter(|summary| !summary.is_empty()));
+        sheet.block(answer.as_deref().map(sentence));
+        sheet.gap();
+
+        sheet.add("chart", [format!("{}: {}", experiment.id, experiment.file.question), caption::subtitle(experiment)]);
+        let target = target::target_of(&experiment.file).map(|target| target::in_words(&experiment.file, target));
+        sheet.add("target", target.into_iter().chain(self.answers.iter().map(|answer| answer.sentence.clone())));
+        for table in &self.numbers.tables {
+            sheet.gap();
+            sheet.block(table.iter().cloned());
         }
-        if lines.len() > 1 {
-            lines.push(String::new());
+
+        sheet.gap();
+        // A law is an answer, and so is a control that has failed.
+        let idle = Vec::from_iter(self.controls.iter().filter(|control| !control.changed).map(of_control));
+        for (heading, text) in self.details(experiment) {
+            if heading == "law" || idle.contains(&text) {
+                sheet.add(heading, [text])
+            } else {
+                sheet.detail(heading, [text])
+            }
         }
-        if let Some(target) = target::target_of(&experiment.file) {
-            lines.push(format!("target     {}", target::in_words(&experiment.file, target)));
-        }
-        lines.extend(self.answers.iter().map(|answer| format!("           {}", answer.sentence)));
-        lines.extend(self.details(experiment).into_iter().map(|(heading, text)| format!("{heading:<11}{text}")));
-        lines.extend(self.caveats.iter().map(|caveat| format!("note       {caveat}")));
-        lines.extend(written.iter().map(|path| format!("written    {}", path.display())));
-        joined(lines)
+        self.caveats.iter().for_each(|caveat| sheet.add("note", [caveat.clone()]));
+        written.iter().for_each(|path| sheet.add("written", [path.display().to_string()]));
+        sheet.text()
     }
 
     /// Formats the same as one line of JSON.
@@ -214,16 +235,13 @@ pub fn of_law(Finding { law, expectation, kept, tested, evidence }: &Finding) ->
 fn of_bound(bound: &Bound) -> String {
     let Bound { series, sample, runs, points, most } = bound;
     let at = if *points == 1 { "at 1 point".to_owned() } else { format!("at each of {points} points") };
-    let [most, least] = [*most, 1.0 - most].map(|share| format!("{:.2} %", share * 100.0));
-    let runs_text = count(*runs as u64, "run");
-    let bound = match sample {
-        Sample::Outcome(false) => format!("exactly 0 of {runs_text} {at}: at most {most}"),
-        Sample::Outcome(true) => format!("exactly {runs} of {runs_text} {at}: at least {least}"),
-        Sample::Share(0, _) => format!("exactly 0 in {runs_text} {at}: more in at most {most} of runs"),
-        Sample::Share(of, all) if of == all => {
-            format!("exactly 100 % in {runs_text} {at}: less in at most {most} of runs")
-        }
-        _ => format!("the same in {runs_text} {at}: otherwise in at most {most} of runs"),
+    let (most, runs) = (format!("{:.2} %", most * 100.0), count(*runs as u64, "run"));
+    let result = match sample {
+        Sample::Outcome(false) | Sample::Share(0, _) => "0",
+        Sample::Outcome(true) => "100 %",
+        Sample::Share(of, all) if of == all => "100 %",
+        _ => "the same",
     };
+    let bound = format!("all {runs} gave {result} {at}; up to {most} of other runs could differ");
     format!("{series}: {bound} (99.9 % confidence)")
 }

@@ -1,81 +1,131 @@
-//! Finds out what a correct node would have done, by playing the same steps without the planted bugs.
+//! Says what a planted bug has changed in one step, by repeating the run with a correct node in that step.
 
-use crate::told::{Action, Teller};
-use splitbrain_engine::observe::trace::Recording;
-use splitbrain_scenario::Runnable;
-use splitbrain_search::shrink::Needed;
+use crate::told::{Action, ActionKind, Teller, in_a_row, is_step};
+use serde_json::{Map, Value};
+use splitbrain_core::node::NodeId;
+use splitbrain_core::node::correction::{Replaced, correct_from};
+use splitbrain_engine::observe::plain::without_braces;
+use splitbrain_engine::observe::trace::{Line, Recording};
+use splitbrain_scenario::{RunOptions, Runnable};
 
 /// The maximum number of actions that are named for each of the two nodes.
-const ACTIONS_MAX: usize = 3;
+const ACTIONS_MAX: usize = 2;
+/// A longer value is no part of a sentence.
+const VALUE_MAX: usize = 70;
 
-/// The first step in which a correct node does something else.
-#[derive(Clone, Debug)]
-pub struct Correction {
-    /// The index of its first line in the trace.
-    pub line: usize,
-    /// A sentence about the difference.
-    pub text: String,
-}
+/// Returns sentences about the mistake in the step that begins with this line. The first one says the most.
+pub(crate) fn correction(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
+    let Line { step, node: Some(node), .. } = faulty.recording.lines[line] else { return Vec::new() };
+    let (Some(recording), replaced) = correct_from(step, || again(ready, seed)) else {
+        return Vec::new();
+    };
+    let correct = Teller::of(&recording, faulty.vocabulary);
 
-impl Correction {
-    /// Compares the run of a schedule with that of correct nodes.
-    pub fn of_schedule(ready: &dyn Runnable, recording: &Recording) -> Option<Self> {
-        ready.scenario().file.without_bugs()?;
-        let replay = ready.steps(0).ok()?;
-        let correct = replay.play_without_bugs(&(0..replay.count()).collect::<Vec<_>>(), true)?;
-        Correction::between(recording, &correct.recording?)
-    }
+    // Once the events differ, so may the actions of correct nodes.
+    let is_same_event = |(one, other): &(usize, usize)| {
+        let (one, other) = (&faulty.recording.lines[*one], &recording.lines[*other]);
+        (one.node, &one.what) == (other.node, &other.what)
+    };
+    let mut pairs = steps_from(faulty.recording, step).zip(steps_from(&recording, step)).take_while(is_same_event);
+    let Some(first) = pairs.next() else { return Vec::new() };
+    let difference = |(one, other): (usize, usize)| {
+        difference(faulty.recording.lines[one].node?, &faulty.actions(one), &correct.actions(other))
+    };
 
-    /// Compares only the steps that the violation in the `whole` run needs.
-    pub fn of_needed(needed: &Needed, whole: &Recording) -> Option<Self> {
-        let Correction { line: alone, text } = Correction::between(&needed.alone, needed.correct.as_ref()?)?;
-        let (line, _) = *needed.lines.iter().find(|(_, other)| *other == alone)?;
-
-        // Without the other steps, the node may have used other terms or values than the trace shows.
-        let is_same = Teller::of(whole, None).actions_in(line) == Teller::of(&needed.alone, None).actions_in(alone);
-        is_same.then_some(Correction { line, text })
-    }
-
-    fn between(faulty: &Recording, correct: &Recording) -> Option<Self> {
-        let (ours, theirs) = (Teller::of(faulty, None), Teller::of(correct, None));
-        let mut steps = ours.actions().zip(theirs.actions());
-        let is_same_event = |one: usize, other: usize| faulty.lines[one].what == correct.lines[other].what;
-
-        // Once the events differ, so may the actions of correct nodes.
-        let ((line, wrong), (other, right)) =
-            steps.find(|((one, wrong), (other, right))| !is_same_event(*one, *other) || wrong != right)?;
-        if !is_same_event(line, other) {
-            return None;
+    let value = replaced.first().and_then(|it| wrong_value(node, it));
+    let value = value.map(|text| faulty.vocabulary.spell(&text));
+    match difference(first) {
+        Some(deed) => [deed].into_iter().chain(value).collect(),
+        None => {
+            let state = value.or_else(|| wrong_field(node, (faulty, first.0), (&correct, first.1)));
+            let state = state
+                .or(replaced.first().map(|it| format!("{node} computes another `{}` than a correct node", it.name)));
+            state
+                .into_iter()
+                .chain(pairs.find_map(difference).map(|deed| format!("the effect shows later: {deed}")))
+                .collect()
         }
-
-        // Messages mostly follow from the changes of state, so they are named only if no such change differs.
-        let instead = |ours, theirs| only(ours, theirs, false).or_else(|| other_messages(ours, theirs));
-        let text = match (instead(&right, &wrong), instead(&wrong, &right)) {
-            (None, None) => return None,
-            (None, Some(wrong)) => format!("a correct node does none of this: {wrong}"),
-            (Some(right), None) => format!("a correct node also {right}"),
-            (Some(right), Some(wrong)) => format!("a correct node {right}; this one {wrong}"),
-        };
-        Some(Correction { line, text })
     }
 }
 
-/// Lists the messages, or the other actions, that are not among the others.
-fn only(actions: &[Action], others: &[Action], is_message: bool) -> Option<String> {
-    let only = actions.iter().filter(|action| action.is_message == is_message && !others.contains(action));
-    let mut only: Vec<&str> = only.map(|action| action.text.as_str()).collect();
-    only.dedup();
-    only.truncate(ACTIONS_MAX);
-    (!only.is_empty()).then(|| only.join(", "))
+fn again(ready: &dyn Runnable, seed: u64) -> Option<Recording> {
+    let file = &ready.scenario().file;
+    if file.schedule.is_none() {
+        return ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) }).recording;
+    }
+    // A correct node makes later lines impossible, which must not change the revision that plays them.
+    let mut replay = ready.steps(0).ok()?;
+    replay.end_in_calm(file.expect.stalls.is_some());
+    replay.play(&Vec::from_iter(0..replay.count()), true).recording
 }
 
-/// Lists the messages that are not among the others. If those include a change of state, a message with the same verb
-/// only differs because of it.
-fn other_messages(actions: &[Action], others: &[Action]) -> Option<String> {
-    let verb = |action: &Action| action.text.split(' ').next().map(str::to_owned);
-    let has_change = only(others, actions, false).is_some();
-    let is_echo = |action: &&Action| has_change && others.iter().any(|other| verb(other) == verb(action));
+fn steps_from(recording: &Recording, step: u64) -> impl Iterator<Item = usize> {
+    let first = recording.lines.partition_point(|line| line.step < step);
+    (first..recording.lines.len()).filter(|line| is_step(&recording.lines[*line].what))
+}
 
-    let rest: Vec<Action> = actions.iter().filter(|action| !is_echo(action)).cloned().collect();
-    only(&rest, others, true)
+fn difference(node: NodeId, wrong: &[Action], right: &[Action]) -> Option<String> {
+    let only = |own: &[Action], other: &[Action]| Vec::from_iter(own.iter().filter(|it| !other.contains(it)).cloned());
+    let (wrong, right) = (only(wrong, right), only(right, wrong));
+    Some(match (gravest(&wrong, &right), gravest(&right, &wrong)) {
+        (None, None) => return None,
+        (Some(wrong), None) => format!("{node} {wrong}; a correct node does not"),
+        (None, Some(_)) => {
+            // What is left out is often the record of a change.
+            let (change, sync) = (ActionKind::Change, ActionKind::Sync);
+            let right = of_kinds(&right, &[change, sync]).or_else(|| gravest(&right, &[]))?;
+            format!("{node} leaves something out: a correct node also {right}")
+        }
+        (Some(wrong), Some(right)) => format!("{node} {wrong}, but a correct node {right}"),
+    })
+}
+
+/// Lists the actions of the kind that says the most. Messages and timers mostly follow from the changes of state.
+fn gravest(actions: &[Action], others: &[Action]) -> Option<String> {
+    let verb = |action: &Action| action.text.split(' ').next().map(str::to_owned);
+    let has_change = others.iter().any(|other| other.kind == ActionKind::Change);
+    let is_echo = |action: &Action| match action.kind {
+        ActionKind::Message => has_change && others.iter().any(|other| verb(other) == verb(action)),
+        ActionKind::Timer => others.iter().any(|other| other.kind != ActionKind::Timer),
+        ActionKind::Change | ActionKind::Sync => false,
+    };
+    let own = Vec::from_iter(actions.iter().filter(|action| !is_echo(action)).cloned());
+    let kinds = [ActionKind::Change, ActionKind::Sync, ActionKind::Message, ActionKind::Timer];
+    kinds.into_iter().find_map(|kind| of_kinds(&own, &[kind]))
+}
+
+fn of_kinds(actions: &[Action], kinds: &[ActionKind]) -> Option<String> {
+    let mut texts = Vec::from_iter(actions.iter().filter(|it| kinds.contains(&it.kind)).map(|it| it.text.as_str()));
+    texts.dedup();
+    texts.truncate(ACTIONS_MAX);
+    (!texts.is_empty()).then(|| in_a_row(&texts))
+}
+
+fn wrong_value(node: NodeId, Replaced { name, wrong, right }: &Replaced) -> Option<String> {
+    let plain = |value: &str| {
+        let inner = value.strip_prefix("Some(").and_then(|rest| rest.strip_suffix(')'));
+        without_braces(inner.unwrap_or(if value == "None" { "nothing" } else { value }))
+    };
+    let (wrong, right) = (plain(wrong), plain(right));
+    (wrong.len().max(right.len()) <= VALUE_MAX)
+        .then(|| format!("{node} computes `{name}` as {wrong} instead of {right}"))
+}
+
+/// Names the first field of the node's view that differs after the step.
+fn wrong_field(node: NodeId, faulty: (&Teller, usize), correct: (&Teller, usize)) -> Option<String> {
+    let view = |(teller, line): (&Teller, usize)| {
+        let end = teller.effects(line).end;
+        let latest = teller.recording.views.iter().rfind(|view| view.node == node && view.line <= end)?;
+        serde_json::from_str::<Map<String, Value>>(&latest.view).ok()
+    };
+    let plain = |value: &Value| match value {
+        Value::Null => "nothing".to_owned(),
+        other => faulty.0.vocabulary.spell(&other.to_string().replace('"', "")),
+    };
+    let (wrong, right) = (view(faulty)?, view(correct)?);
+    wrong.iter().find_map(|(name, value)| {
+        let (wrong, right) = (plain(value), plain(right.get(name).filter(|other| *other != value)?));
+        (wrong.len().max(right.len()) <= VALUE_MAX)
+            .then(|| format!("{node} has {wrong} as its `{name}` instead of {right}"))
+    })
 }

@@ -1,12 +1,14 @@
 //! Reports a hunt as text and JSON.
 
 use crate::examined::Examined;
-use crate::properties;
 use crate::run::{command as run_command, command_on, drawn};
+use crate::sheet::Sheet;
 use crate::table::{columns, count, number};
+use crate::vocabulary::{Vocabulary, listed};
+use crate::{properties, shrunk};
 use serde_json::{Value, json};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::node::SortedSet;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
@@ -44,75 +46,121 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
     }
 }
 
-/// Formats the report: what was found and how, and what each plan has shown. `examined` is in the order of the
-/// findings. The one at the index `shrunk` gets no commands, because those for its smallest form follow.
+/// Formats the report: the answer, each failure, and what the hunt has left out. `examined` is in the order of the
+/// findings. The one at the index `shrunk` gets fewer commands, because those for its smallest form follow. `verbose`
+/// adds the set-up, and what each plan has shown.
 pub fn text(
     entry: &Entry,
     scenario: &Scenario,
     candidates: &[Candidate],
     (hunt, examined): (&Hunt, &[Examined]),
-    all: bool,
+    (all, verbose): (bool, bool),
     shrunk: Option<usize>,
 ) -> String {
-    let used = hunt.tallies.iter().filter(|tally| tally.seeds > 0).count();
-    let mut lines = vec![
-        format!("{}: {}", scenario.id, scenario.file.about),
-        String::new(),
-        format!("verdict    {}", verdict(scenario, hunt)),
-        format!("protocol   {} ({}), a different variant for each seed", entry.name, entry.family.name),
-        format!("seeds      {} ran, with {}", number(hunt.count), count(used as u64, "plan")),
-    ];
-    if hunt.is_out_of_time {
-        lines.push("           then the time was over: --time gives it more".to_owned());
+    let (verdict, untested) = (verdict(scenario, hunt), untested(entry, scenario, hunt));
+    let mut sheet = Sheet::answering(verdict, &answer(scenario, hunt, !untested.is_empty()), verbose);
+    if is_complete(hunt) {
+        let answered = usize::from(verdict == VerdictKind::Vacuous && idle_bug(hunt).is_none());
+        sheet.add("missing", hunt.missing().into_iter().skip(if verbose { 0 } else { answered }));
+        sheet.block(hunt.extent(candidates));
+        untested.into_iter().for_each(|what| sheet.add("untested", [what]));
     }
-    if let allowed @ 1.. = (0..hunt.found.len()).filter(|index| hunt.is_allowed(*index)).count() {
-        lines.push(format!("allowed    {}, which the last lines name", count(allowed as u64, "known failure")));
-    }
-    lines.extend(hunt.places.into_iter().flat_map(coverage));
-    lines.extend(hunt.covered.iter().map(all_hunts));
-    lines.extend(hunt.cold_starts.iter().map(|sentence| format!("slow       {sentence}")));
-    for check in &hunt.skipped_checks {
-        lines.push(format!(
-            "excepted   `{check}` in later runs, because it has failed often and could hide other failures"
-        ));
-    }
-    for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
-        let name = if place == 0 { "bugs" } else { "" };
-        lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));
-    }
-    if hunt.is_interrupted {
-        lines.push("           the hunt was interrupted before its last seed".to_owned());
-    } else if is_complete(hunt) {
-        lines.extend(hunt.missing().iter().map(|reason| format!("missing    {reason}")));
-        lines.extend(hunt.extent(candidates));
-        lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
-    }
-    lines.extend(properties::table(&hunt.sometimes, true));
-    for (index, (found, strikes)) in hunt.found.iter().zip(&hunt.strikes).enumerate() {
-        lines.push(String::new());
-        lines.extend(failure(candidates, found, strikes, examined.get(index)));
-        lines.extend(commands(found, shrunk == Some(index)));
-        if let Some(Some(filed)) = hunt.filed.get(index).filter(|_| hunt.found.len() > 1) {
-            lines.push(format!("  file     {}", filed.path.display()));
-        }
-        if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
-            lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
-        }
+    effort(&mut sheet, entry, scenario, hunt);
+    sheet.block(properties::table(&hunt.sometimes, true));
+
+    for index in 0..hunt.found.len() {
+        sheet.gap();
+        sheet.block(failure(candidates, hunt, index, examined.get(index), verbose));
+        sheet.block(commands(hunt, index, shrunk == Some(index)));
     }
     // An interrupt also ends runs without a result.
     if let Some(undecided) = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted) {
-        lines.push(String::new());
-        lines.push(format!("undecided: {}", count(hunt.tallies.iter().map(|tally| tally.undecided).sum(), "seed")));
-        lines.push(format!("  seen     {}", undecided.why));
-        lines.push(format!("  repeat   {}", run_command("run", undecided.drawn.scenario(), undecided.seed)));
+        sheet.gap();
+        sheet.block([
+            format!("undecided: {}", count(undecided_seeds(hunt), "seed")),
+            format!("  seen     {}", undecided.why),
+            format!("  repeat   {}", run_command("run", undecided.drawn.scenario(), undecided.seed)),
+        ]);
     }
     // After the first failure, most plans and places have hardly been tried.
-    if all || hunt.found.is_empty() || is_complete(hunt) {
-        lines.extend(never_hit(&hunt.never_hit));
-        lines.push(String::new());
-        lines.extend(plans(candidates, hunt));
+    if verbose && (all || hunt.found.is_empty() || is_complete(hunt)) {
+        sheet.gap();
+        sheet.block(never_hit(&hunt.never_hit));
+        sheet.gap();
+        sheet.block(plans(candidates, hunt));
     }
-    joined(lines)
+    sheet.text()
+}
+
+/// Says what the hunt has found, or what limits its pass.
+fn answer(scenario: &Scenario, hunt: &Hunt, has_untested: bool) -> String {
+    let seeds = count(hunt.count, "seed");
+    let counting = Vec::from_iter((0..hunt.found.len()).filter(|index| !hunt.is_allowed(*index)));
+    let none = match hunt.found.len() {
+        0 => format!("The hunt found no failure in {seeds}"),
+        known => format!("The hunt found only {} in {seeds}", count(known as u64, "known failure")),
+    };
+    match (verdict(scenario, hunt), &counting[..]) {
+        (verdict, [only]) => {
+            let Found { reason, seed, .. } = &hunt.found[*only];
+            let expected = if verdict == VerdictKind::Pass { "As expected, seed" } else { "Seed" };
+            format!("{expected} {seed} {}", shrunk::failure(reason, &evidence(&hunt.found[*only])))
+        }
+        (_, [_, _, ..]) => {
+            let checks = SortedSet::from_iter(counting.iter().map(|index| &hunt.found[*index].reason.check));
+            format!("The hunt found {} different failures in {seeds}: {}", counting.len(), listed(checks))
+        }
+        _ if hunt.is_interrupted => format!("{none}, but it was interrupted before its last seed"),
+        (VerdictKind::Unmet, []) => format!("{none}, although the scenario expects one"),
+        (VerdictKind::Undecided, []) => format!("{none}, but {} had no verdict", number(undecided_seeds(hunt))),
+        (VerdictKind::Vacuous, []) => {
+            let why = idle_bug(hunt).or_else(|| hunt.missing().into_iter().next());
+            format!("{none}, but that proves nothing: {}", why.unwrap_or_default())
+        }
+        _ if hunt.is_out_of_time => format!("{none}, and then its time was over: --time gives it more"),
+        _ if has_untested => format!("{none}, but it has not tested everything"),
+        _ => none,
+    }
+}
+
+fn idle_bug(hunt: &Hunt) -> Option<String> {
+    hunt.bugs.iter().find(|(_, seeds)| *seeds == 0).map(|(bug, _)| format!("the planted bug {bug} never took effect"))
+}
+
+fn undecided_seeds(hunt: &Hunt) -> u64 {
+    hunt.tallies.iter().map(|tally| tally.undecided).sum()
+}
+
+fn evidence(found: &Found) -> String {
+    Vocabulary::of(&found.drawn.harness()).spell(&found.evidence)
+}
+
+/// Adds what the hunt has done. A failure needs little of that.
+fn effort(sheet: &mut Sheet, entry: &Entry, scenario: &Scenario, hunt: &Hunt) {
+    let plans = count(hunt.tallies.iter().filter(|tally| tally.seeds > 0).count() as u64, "plan");
+    sheet.detail("scenario", [format!("{}: {}", scenario.id, scenario.file.about)]);
+    sheet.detail("protocol", [format!("{} ({}), a different variant for each seed", entry.name, entry.family.name)]);
+    sheet.detail("seeds", [format!("{} ran, with {plans}", number(hunt.count))]);
+    sheet.detail("", hunt.is_out_of_time.then(|| "then the time was over: --time gives it more".to_owned()));
+    sheet.detail("", hunt.is_interrupted.then(|| "the hunt was interrupted before its last seed".to_owned()));
+    if let allowed @ 1.. = (0..hunt.found.len()).filter(|index| hunt.is_allowed(*index)).count() {
+        sheet.detail("allowed", [format!("{}, which the last lines name", count(allowed as u64, "known failure"))]);
+    }
+    if sheet.is_verbose || is_complete(hunt) {
+        hunt.places.into_iter().for_each(|places| coverage(sheet, places));
+        sheet.add(
+            "bugs",
+            hunt.bugs.iter().map(|(bug, seeds)| format!("{bug} took effect in {}", count(*seeds, "seed"))),
+        );
+    }
+    sheet.add("in all", hunt.covered.as_ref().map(all_hunts));
+    hunt.cold_starts.iter().for_each(|sentence| sheet.detail("slow", [sentence.clone()]));
+    for check in &hunt.skipped_checks {
+        sheet.add(
+            "excepted",
+            [format!("`{check}` in later runs, because it has failed often and could hide other failures")],
+        );
+    }
 }
 
 /// Returns a line about each file of a failure.
@@ -134,25 +182,28 @@ fn explanation_of(index: usize, hunt: &Hunt) -> Option<usize> {
 }
 
 fn coverage(
+    sheet: &mut Sheet,
     PlaceCount { seen, hit, strikes, stalls, pairs, pairs_tried, crash_states, .. }: PlaceCount,
-) -> Vec<String> {
-    let mut lines = vec![format!("places     {seen} seen, {hit} hit by {}", count(strikes, "strike"))];
-    lines.extend(pairs_tried.map(|tried| format!("           {tried} of {pairs} pairs of a place and a fault tried")));
-    lines.push(format!(
-        "threads    {} stalled and went on, which makes races likelier, but excludes none",
-        number(stalls)
-    ));
+) {
+    let tried = pairs_tried.map(|tried| format!("{tried} of {pairs} pairs of a place and a fault tried"));
+    sheet.add("places", [format!("{seen} seen, {hit} hit by {}", count(strikes, "strike"))].into_iter().chain(tried));
+    sheet.add(
+        "threads",
+        [format!("{} stalled and went on, which makes races likelier, but excludes none", number(stalls))],
+    );
     if crash_states > 0 {
-        lines.push(format!("restarts   from {}, to see whether one node starts", count(crash_states, "crash state")));
+        sheet.detail(
+            "restarts",
+            [format!("from {}, to see whether one node starts", count(crash_states, "crash state"))],
+        );
     }
-    lines
 }
 
 fn all_hunts(covered: &Covered) -> String {
     let Totals { places, pairs, pairs_tried } = covered.totals();
     let tried = format!("; {pairs_tried} of {pairs} pairs tried, at {}", count(places as u64, "place"));
     let (hunts, seeds) = (count(covered.hunts.into(), "hunt"), count(covered.seeds, "seed"));
-    format!("in all     {hunts} with {seeds}{}", if places > 0 { &tried } else { "" })
+    format!("{hunts} with {seeds}{}", if places > 0 { &tried } else { "" })
 }
 
 fn never_hit(places: &[String]) -> Vec<String> {
@@ -161,7 +212,7 @@ fn never_hit(places: &[String]) -> Vec<String> {
     let mut lines = Vec::from_iter(places.iter().take(SHOWN).map(|place| format!("  {place}")));
     lines.extend((places.len() > SHOWN).then(|| format!("  and {} more, which --json lists", places.len() - SHOWN)));
     if !lines.is_empty() {
-        lines.splice(..0, [String::new(), "never hit".to_owned()]);
+        lines.insert(0, "never hit".to_owned());
     }
     lines
 }
@@ -255,18 +306,28 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
         lines.push(format!("the check {check} had nothing to check"));
     }
 
-    for IdleFeature { name, runs, missing } in hunt.exercised.idle_features() {
-        let why = match (runs, missing.as_slice()) {
-            (0, _) => "no seed had it".to_owned(),
-            (_, []) => "runs are the same without it".to_owned(),
-            (_, missing) => format!("no {} in {} with it", missing.join(" and no "), count(runs, "seed")),
+    let (undrawn, idle): (Vec<_>, Vec<_>) = hunt.exercised.idle_features().partition(|it| it.runs == 0);
+    if !undrawn.is_empty() {
+        lines.push(format!("no seed had these features: {}", listed(undrawn.iter().map(|it| &it.name))));
+    }
+    for IdleFeature { name, runs, missing } in idle {
+        let why = match missing.as_slice() {
+            [] => "runs are the same without it".to_owned(),
+            missing => format!("no {} in {} with it", missing.join(" and no "), count(runs, "seed")),
         };
         lines.push(format!("the feature {name} never acted: {why}"));
     }
     lines
 }
 
-fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined: Option<&Examined>) -> Vec<String> {
+fn failure(
+    candidates: &[Candidate],
+    hunt: &Hunt,
+    index: usize,
+    examined: Option<&Examined>,
+    verbose: bool,
+) -> Vec<String> {
+    let (found, strikes) = (&hunt.found[index], &hunt.strikes[index]);
     let check = &found.reason.check;
     let what = if found.reason.is_stall() { check.clone() } else { format!("violated {check}") };
     let seeds: u64 = found.by_plan.iter().sum();
@@ -276,7 +337,9 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
         _ => by_plan.map(|(seeds, candidate)| format!("{} ({seeds})", candidate.plan)).collect(),
     };
     let scenario = found.drawn.scenario();
-    let mut lines = vec![format!("{what}: {}", count(seeds, "seed")), format!("  seen     {}", found.evidence)];
+    let mut lines = vec![format!("{what}: {}", count(seeds, "seed"))];
+    let is_in_answer = hunt.found.len() == 1 && !hunt.is_allowed(index);
+    lines.extend((verbose || !is_in_answer).then(|| format!("  seen     {}", evidence(found))));
     lines.extend(strikes.iter().map(|strike| format!("  strike   {strike}")));
     lines.extend(found.cause.iter().map(|cause| format!("  cause    {cause}")));
     for (place, line) in examined.into_iter().flat_map(Examined::stack).enumerate() {
@@ -284,6 +347,9 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
     }
     lines.extend(examined.into_iter().flat_map(|it| it.disks.losses()).map(|loss| format!("  disk     {loss}")));
     lines.extend(examined.and_then(|it| it.disks.file_systems()).map(|models| format!("  models   {models}")));
+    if !verbose {
+        return lines;
+    }
     let (after, plans) = (count(found.after, "seed"), plans.join(", "));
     match seeds {
         1 => lines.push(format!("  after    {after}, with the plan {plans}")),
@@ -293,15 +359,23 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
     lines
 }
 
-fn commands(found: &Found, will_shrink: bool) -> Vec<String> {
+fn commands(hunt: &Hunt, index: usize, will_shrink: bool) -> Vec<String> {
+    let found = &hunt.found[index];
     let command = |verb| run_command(verb, found.drawn.scenario(), found.seed);
     let repeat = format!("  repeat   {}", command("run"));
-    match will_shrink {
+    let mut lines = match will_shrink {
         false => vec![repeat, format!("  trace    {} --why", command("trace"))],
         // Shrinking servers takes minutes, for which the user may not wait.
         true if found.drawn.kind().shrinks_by_time => vec![repeat],
         true => vec![format!("  seed     {}", found.seed)],
+    };
+    if let Some(Some(filed)) = hunt.filed.get(index).filter(|_| hunt.found.len() > 1) {
+        lines.push(format!("  file     {}", filed.path.display()));
     }
+    if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
+        lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
+    }
+    lines
 }
 
 /// Servers get to few of their plans in a short hunt.

@@ -23,8 +23,9 @@ pub use session::{PageRequest, Session};
 pub use shown::{explained, explanation, heading, of_history, of_run};
 
 const PAGE: &str = include_str!("page/page.html");
-const STYLES: [&str; 2] = [include_str!("page/style.css"), include_str!("page/stage.css")];
-const SCRIPTS: [&str; 17] = [
+const STYLES: [&str; 3] =
+    [include_str!("page/style.css"), include_str!("page/stage.css"), include_str!("page/failure.css")];
+const SCRIPTS: [&str; 19] = [
     include_str!("page/run.js"),
     include_str!("page/typed/rows.js"),
     include_str!("page/typed/packed.js"),
@@ -41,6 +42,8 @@ const SCRIPTS: [&str; 17] = [
     include_str!("page/typed/table.js"),
     include_str!("page/typed/ring.js"),
     include_str!("page/typed/player.js"),
+    include_str!("page/typed/sequence.js"),
+    include_str!("page/typed/failure.js"),
     include_str!("page/main.js"),
 ];
 const SCRIPT_OF_FILE: &str = include_str!("page/typed/file.js");

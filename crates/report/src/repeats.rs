@@ -50,13 +50,20 @@ pub(crate) fn kind_of(what: &TraceEvent) -> Option<String> {
     })
 }
 
-/// Returns the latest faults, the first step of each kind, and the first one of each kind that `is_suspect` selects.
-pub(crate) fn without_repeats(lines: &[Line], kinds: &[Vec<usize>], is_suspect: &dyn Fn(&Line) -> bool) -> Vec<usize> {
+/// Returns the latest faults, the last step of each kind, and the last one of each kind that `is_suspect` selects. Only
+/// steps among `lines` count, and no kind with a step in `told`.
+pub(crate) fn without_repeats(
+    lines: &[Line],
+    kinds: &[Vec<usize>],
+    is_suspect: &dyn Fn(&Line) -> bool,
+    told: &[usize],
+) -> Vec<usize> {
     let faults = (0..lines.len()).rev().filter(|place| is_fault(&lines[*place].what));
     let mut chosen: SortedSet<usize> = faults.take(FAULTS_MAX).collect();
-    for steps in kinds {
-        chosen.insert(steps[0]);
-        chosen.extend(steps.iter().copied().find(|step| is_suspect(&lines[*step])));
+    for steps in kinds.iter().filter(|steps| told.iter().all(|step| steps.binary_search(step).is_err())) {
+        let steps = &steps[..steps.partition_point(|step| *step < lines.len())];
+        chosen.extend(steps.last().copied());
+        chosen.extend(steps.iter().copied().rfind(|step| is_suspect(&lines[*step])));
     }
     chosen.into_iter().collect()
 }

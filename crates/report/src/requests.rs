@@ -1,7 +1,7 @@
 //! Reports the table of a run's requests: as CSV, and its figures as text and JSON.
 
 use crate::measured::field;
-use crate::table::number;
+use crate::table::{count, number};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_engine::observe::requests::{Latencies, Measurement, Request, Requests, Share};
@@ -41,7 +41,7 @@ pub(crate) fn latency_line(requests: &Requests) -> Option<String> {
     let latencies = requests.latencies();
     let percentiles = PERCENTILES.map(|(name, percent)| format!("{name} {}", latency(&latencies, percent)));
     let line = format!("latency {}", percentiles.join(", "));
-    let (all, end) = (number(latencies.count()), requests.window.end.rounded());
+    let (all, end) = (count(latencies.count(), "request"), requests.window.end.rounded());
     let measured = match requests.window.start {
         Nanos::ZERO => format!("the {all} until {end}"),
         start => format!("the {all} from {} to {end}", start.rounded()),
@@ -51,9 +51,7 @@ pub(crate) fn latency_line(requests: &Requests) -> Option<String> {
         _ if latencies.count() == 0 => None,
         0 if latencies.count() == requests.rows.len() as u64 => Some(line),
         0 => Some(format!("{line}, for {measured}")),
-        some => {
-            Some(format!("{line}; {} of {measured} had no success, and count as beyond the deadline", number(some)))
-        }
+        some => Some(format!("{line}; {} of {measured} never succeeded", number(some))),
     }
 }
 
@@ -93,7 +91,7 @@ fn by_kind(requests: &Requests) -> Vec<(&'static str, Share)> {
 }
 
 /// Rounds down, so that 100 % means all.
-fn percent(Share { part, whole }: Share) -> String {
+pub(crate) fn percent(Share { part, whole }: Share) -> String {
     let permille = part * 1000 / whole;
     format!("{}.{} %", permille / 10, permille % 10)
 }

@@ -1,10 +1,10 @@
 //! Reports a single run as text.
 
 use crate::account::Account;
+use crate::sheet::Sheet;
 use crate::table::{columns, count, number};
-use crate::twice;
+use crate::{earlier, trace, twice};
 use splitbrain_core::node::{BugCount, Nanos};
-use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::checks::GENERIC;
@@ -14,20 +14,21 @@ use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Scenario, SeedRange, Twice, VerdictKind};
 
 mod commands;
+mod outages;
 mod service;
 mod verdict;
 
 pub use commands::{command, command_on, command_with, repeat};
-use service::{clients, doubts, leaders, messages};
+pub(crate) use outages::Outages;
+use service::{clients, doubts, leaders, messages, served};
 pub use splitbrain_results::shell::{program, quoted, quoted_path};
-pub use verdict::conclusions;
 use verdict::verdict;
+pub use verdict::{conclusions, failure};
 
-/// Formats the report on a run. After the verdict, a failure has its evidence and its commands, and a pass has what the
-/// clients got. The story and the counters follow.
+/// Formats the report on a run: the answer, the story, what the clients got, and the commands that show more.
 ///
-/// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` shows all
-/// counters, even those of a pass and those that are 0.
+/// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` adds the
+/// set-up and all counters.
 pub fn text_with(
     entry: &Entry,
     scenario: &Scenario,
@@ -37,95 +38,97 @@ pub fn text_with(
     verbose: bool,
 ) -> String {
     let summary = &finished.summary;
-    let mut lines = vec![format!("{}: {}", scenario.id, scenario.file.about), String::new()];
-    lines.extend(findings(entry, scenario, seed, (finished, account)));
+    let mut sheet = verdict(finished, &scenario.file.expect, account, verbose);
+    findings(&mut sheet, entry, scenario, (finished, account));
 
-    let is_calm = finished.verdict.kind == VerdictKind::Pass && summary.ending == Ending::Completed;
-    let mut service = Vec::new();
-    section(&mut service, "clients", clients(scenario, finished, account, verbose || !is_calm));
-    section(
-        &mut service,
-        "messages",
-        messages(summary).filter(|_| entry.kind().reports_messages).into_iter().collect(),
-    );
-    section(&mut service, "leaders", [leaders(summary), account.of_terms()].concat());
-    section(&mut service, "in doubt", doubts(summary));
-    if is_calm {
-        lines.append(&mut service);
+    sheet.gap();
+    sheet.add("story", account.story(Outages::of(&finished.observations.requests, summary).events()));
+    sheet.add("names", account.names());
+    sheet.gap();
+    let details = if verbose { clients(scenario, finished) } else { Vec::new() };
+    sheet.add("clients", [served(scenario, finished), account.of_clients(), details].concat());
+    sheet.add("leaders", [if verbose { leaders(summary) } else { Vec::new() }, account.of_terms()].concat());
+    sheet.block(crate::properties::table(&summary.sometimes, false));
+    sheet.add("faults", faults(summary, verbose));
+    if !summary.not_guaranteed.is_empty() {
+        sheet.add("unchecked", [format!("{}: not guaranteed with this `config`", summary.not_guaranteed.join(", "))]);
     }
-
-    lines.push(String::new());
-    lines.extend(head(entry, scenario, summary));
-    lines.extend(drawn(scenario).map(|drawn| format!("drawn      {drawn}")));
     if let Some((seeds, latest)) = seeds {
         let (run, of_all, first) = (latest - seeds.first + 1, seeds.count(), seeds.first);
-        lines.push(format!("seeds      {run} of {of_all} ran, starting with {first}; this is seed {seed}"));
+        sheet.add("seeds", [format!("{run} of {of_all} ran, starting with {first}; this is seed {seed}")]);
     }
-    section(&mut lines, "story", account.story());
-    section(&mut lines, "names", account.names());
-    section(&mut lines, "faults", faults(summary));
-    section(&mut lines, "bugs", bugs(summary));
-    section(&mut lines, "workload", account.workload());
-    lines.append(&mut service);
+    details_of_run(&mut sheet, entry, scenario, (finished, account));
 
-    section(&mut lines, "reached", reached(scenario, finished, verbose));
-    section(&mut lines, "checked", checked(summary, verbose));
-    lines.extend(crate::properties::table(&summary.sometimes, false));
+    sheet.add("digest", [summary.digest.clone()]);
+    sheet.add("repeat", [repeat(scenario, seed, finished)]);
+    next_steps(&mut sheet, scenario, seed, finished);
+    sheet.text()
+}
+
+/// Adds what explains the verdict.
+fn findings(sheet: &mut Sheet, entry: &Entry, scenario: &Scenario, (finished, account): (&Finished, &Account)) {
+    if let Ending::Violated(violation) = &finished.summary.ending {
+        let at = violation.node.map_or(String::new(), |node| format!(", at {node}"));
+        sheet.detail("", [format!("in step {}, at {}s{at}", number(violation.step), trace::seconds(violation.time))]);
+        let earlier = finished.recording.iter().flat_map(|recording| earlier::steps(recording, violation));
+        sheet.detail("", earlier.map(|step| account.vocabulary.spell(&step)));
+        sheet.add("required", required(entry, violation.invariant));
+    }
+    sheet.add("mistake", account.mistakes.clone());
+    sheet.add("stack", account.examined.stack());
+    sheet.add("disk", account.examined.disks.losses());
+    sheet.add("models", account.examined.disks.file_systems());
+    match &finished.twice {
+        None | Some(Twice::Interrupted) => {}
+        Some(Twice::Same) => sheet.add("twice", ["the seed was run twice, and both runs are the same".to_owned()]),
+        Some(Twice::Differs(difference)) => sheet.add("twice", twice::lines(difference)),
+    }
+    if finished.verdict.kind == VerdictKind::Unplayable {
+        sheet.add("advice", crate::unplayable::advice(scenario));
+    }
+}
+
+fn details_of_run(sheet: &mut Sheet, entry: &Entry, scenario: &Scenario, (finished, account): (&Finished, &Account)) {
+    let summary = &finished.summary;
+    sheet.detail("messages", messages(summary).filter(|_| entry.kind().reports_messages));
+    sheet.detail("in doubt", doubts(summary));
+    sheet.detail("scenario", [format!("{}: {}", scenario.id, scenario.file.about)]);
+    let nodes = count(u64::from(scenario.file.nodes), "node");
+    sheet.detail("protocol", [format!("{} ({}), {nodes}", entry.name, entry.family.name)]);
+    sheet.detail("ran", ran(scenario, summary));
+    sheet.detail("drawn", drawn(scenario));
+    sheet.detail("bugs", bugs(summary));
+    sheet.detail("workload", account.workload());
+    sheet.detail("reached", reached(scenario, summary));
+    sheet.detail("checked", checked(summary));
+
     let counted = summary.counted.iter().map(|(name, count)| match *name {
         LOST_WRITES if account.counts_later_losses => format!("{name}: {}, if the run goes on", number(*count)),
         _ => format!("{name}: {}", number(*count)),
     });
-    section(&mut lines, "counted", counted.collect());
+    sheet.detail("counted", counted);
     if let Some((model, Some(evidence))) = &summary.stronger {
         let steps = evidence.split("; ").map(|step| format!("  {step}"));
-        let headline = format!("{model} is violated, as expected:");
-        section(&mut lines, "stronger", [headline].into_iter().chain(steps).collect());
+        sheet.detail("stronger", [format!("{model} is violated, as expected:")].into_iter().chain(steps));
     }
-    if !summary.not_guaranteed.is_empty() {
-        let left_out = summary.not_guaranteed.join(", ");
-        section(&mut lines, "unchecked", vec![format!("{left_out}: not guaranteed with this `config`")]);
-    }
-    lines.push(format!("digest     {}", summary.digest));
-    lines.push(format!("repeat     {}", repeat(scenario, seed, finished)));
-    joined(lines)
 }
 
-/// Formats the verdict with its reasons, and the commands that show more.
-fn findings(entry: &Entry, scenario: &Scenario, seed: u64, (finished, account): (&Finished, &Account)) -> Vec<String> {
-    let mut lines = verdict(finished);
-    if let Ending::Violated(violation) = &finished.summary.ending {
-        lines.extend(required(entry, violation.invariant));
-    }
-    section(&mut lines, "mistake", account.mistakes.clone());
-    section(&mut lines, "stack", account.examined.stack());
-    section(&mut lines, "disk", account.examined.disks.losses());
-    section(&mut lines, "models", account.examined.disks.file_systems().into_iter().collect());
-    match &finished.twice {
-        None | Some(Twice::Interrupted) => {}
-        Some(Twice::Same) => lines.push("twice      the seed was run twice, and both runs are the same".to_owned()),
-        Some(Twice::Differs(difference)) => section(&mut lines, "twice", twice::lines(difference)),
-    }
-
-    if finished.verdict.kind != VerdictKind::Pass {
-        let why =
-            if matches!(finished.verdict.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
-        lines.push(format!("trace      {}{why}", command("trace", scenario, seed)));
-        lines.push(format!("view       {}", command("view", scenario, seed)));
+fn next_steps(sheet: &mut Sheet, scenario: &Scenario, seed: u64, Finished { verdict, .. }: &Finished) {
+    if verdict.kind != VerdictKind::Pass {
+        let why = if matches!(verdict.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
+        sheet.add("trace", [command("trace", scenario, seed) + why]);
+        sheet.add("view", [command("view", scenario, seed)]);
     }
     // A bug may not show in every seed, so suggest to try more of them.
-    if matches!(finished.verdict.unmet, Some("violates" | "stalls")) && scenario.file.schedule.is_none() {
-        lines.push(format!("try        {}", command_on("sweep", scenario, " --seeds 0..1000")));
+    if matches!(verdict.unmet, Some("violates" | "stalls")) && scenario.file.schedule.is_none() {
+        sheet.add("try", [command_on("sweep", scenario, " --seeds 0..1000")]);
     }
-    if finished.verdict.kind == VerdictKind::Unplayable {
-        section(&mut lines, "advice", crate::unplayable::advice(scenario));
-    }
-    lines
 }
 
-/// Returns a line about what a check requires. Its evidence says what has happened instead.
-pub fn required(entry: &Entry, check: &str) -> Option<String> {
+/// Says what a check requires. Its evidence says what has happened instead.
+pub(crate) fn required(entry: &Entry, check: &str) -> Option<String> {
     let invariant = entry.family.checks().chain(GENERIC).chain(LIVENESS).find(|invariant| invariant.name == check)?;
-    Some(format!("required   {}", invariant.meaning))
+    Some(invariant.meaning.to_owned())
 }
 
 /// Describes the variant of a scenario that was drawn for a seed, if it was.
@@ -140,17 +143,8 @@ pub(crate) fn drawn(scenario: &Scenario) -> Option<String> {
     Some(format!("{features}; {clients}, {}", count(u64::from(file.workload.keys), "key")))
 }
 
-fn section(lines: &mut Vec<String>, name: &str, content: Vec<String>) {
-    for (place, line) in content.into_iter().enumerate() {
-        let name = if place == 0 { name } else { "" };
-        lines.push(format!("{name:<10} {line}"));
-    }
-}
-
-fn head(entry: &Entry, scenario: &Scenario, summary: &Summary) -> Vec<String> {
+fn ran(scenario: &Scenario, summary: &Summary) -> Vec<String> {
     let file = &scenario.file;
-    let nodes = count(u64::from(file.nodes), "node");
-    let mut lines = vec![format!("protocol   {} ({}), {nodes}", entry.name, entry.family.name)];
     let traffic = &summary.traffic;
     let fate = [
         (traffic.lost, "lost"),
@@ -182,27 +176,28 @@ fn head(entry: &Entry, scenario: &Scenario, summary: &Summary) -> Vec<String> {
         (None, None, _) => format!("stopped after {}", summary.time.rounded()),
     };
     let steps = count(summary.steps, "step");
-    lines.push(format!("ran        {length}: {steps}, {}{fate}", count(traffic.sent, "message")));
+    let mut lines = vec![format!("{length}: {steps}, {}{fate}", count(traffic.sent, "message"))];
     if summary.skipped > 0 {
-        lines.push(format!("           {} of the schedule skipped", count(summary.skipped, "impossible line")));
+        lines.push(format!("{} of the schedule skipped", count(summary.skipped, "impossible line")));
     }
     let lost = summary.records_lost;
     if lost.unsynced > 0 {
         let torn = if lost.torn > 0 { format!(", {} of them torn", number(lost.torn)) } else { String::new() };
         let unsynced = count(lost.unsynced, "record");
-        lines.push(format!("           {unsynced} lost in crashes before they were synced{torn}"));
+        lines.push(format!("{unsynced} lost in crashes before they were synced{torn}"));
     }
     if lost.claimed > 0 {
         let claimed = count(lost.claimed, "record");
-        lines.push(format!("           {claimed} lost in crashes although the disk had reported them as synced"));
+        lines.push(format!("{claimed} lost in crashes although the disk had reported them as synced"));
     }
     if !summary.outside.is_empty() {
-        lines.push(format!("           not healed at the end: {}", summary.outside.join(", ")));
+        lines.push(format!("not healed at the end: {}", summary.outside.join(", ")));
     }
     lines
 }
 
-fn faults(summary: &Summary) -> Vec<String> {
+/// A fault that the run has left out is no detail.
+fn faults(summary: &Summary, verbose: bool) -> Vec<String> {
     let row = |fault: &FaultCount| {
         let mut row = fault_row(fault);
         if fault.absent > 0 {
@@ -210,7 +205,7 @@ fn faults(summary: &Summary) -> Vec<String> {
         }
         row
     };
-    fault_lines(summary.faults.iter().map(row).collect())
+    fault_lines(summary.faults.iter().filter(|it| verbose || it.absent + it.withheld > 0).map(row).collect())
 }
 
 /// Aligns the rows of faults. A long fault stands above its counters, so that it does not widen the other rows.
@@ -244,11 +239,8 @@ pub(crate) fn fault_row(fault: &FaultCount) -> Vec<String> {
     row
 }
 
-fn reached(scenario: &Scenario, finished: &Finished, verbose: bool) -> Vec<String> {
-    // The counters of facts help to explain any other verdict.
-    let (summary, has_passed) = (&finished.summary, finished.verdict.kind == VerdictKind::Pass);
-    let shown = summary.reached.iter().filter(|(_, times)| verbose || *times > 0 && !has_passed);
-    let facts: Vec<String> = shown.map(|(name, times)| format!("{name} {}", number(*times))).collect();
+fn reached(scenario: &Scenario, summary: &Summary) -> Vec<String> {
+    let facts: Vec<String> = summary.reached.iter().map(|(name, times)| format!("{name} {}", number(*times))).collect();
     let expect = &scenario.file.expect;
     let least = std::iter::repeat_n("at least", expect.reaches.len());
     let limits = least.chain(std::iter::repeat_n("at most", expect.at_most.len()));
@@ -258,13 +250,7 @@ fn reached(scenario: &Scenario, finished: &Finished, verbose: bool) -> Vec<Strin
     wrapped(&facts).into_iter().chain(wrapped(&wanted.collect::<Vec<_>>())).collect()
 }
 
-fn checked(summary: &Summary, verbose: bool) -> Vec<String> {
-    if !verbose {
-        let all = summary.checked.len() as u64;
-        let idle = summary.checked.iter().filter(|(_, times)| *times == 0).count() as u64;
-        let rest = if idle > 0 { format!("; {} had nothing to check", number(idle)) } else { String::new() };
-        return vec![format!("{} (`--verbose` lists them){rest}", count(all, "check"))];
-    }
+fn checked(summary: &Summary) -> Vec<String> {
     let checks: Vec<String> =
         summary.checked.iter().map(|(name, times)| format!("{name} {}", number(*times))).collect();
     wrapped(&checks)

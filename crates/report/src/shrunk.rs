@@ -1,14 +1,17 @@
 //! Reports the result of `shrink`.
 
+use crate::steps::Steps;
 use crate::table::{count, number};
 use crate::told::Teller;
 use crate::trace;
+use crate::vocabulary::Vocabulary;
+use crate::why::Explanation;
 use splitbrain_core::node::Harness;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
-use splitbrain_search::shrink::Part;
+use splitbrain_search::shrink::{Part, Reason};
 
 /// Describes the size of a run: `5 nodes, 3 faults, 2 clients, 100 operations, 2,527 steps`.
 pub fn size(file: &ScenarioFile, steps: u64) -> String {
@@ -72,13 +75,8 @@ fn is_of_client(line: &Line) -> bool {
 
 /// Formats a short run as a story: each step, and below it what changes.
 pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
-    crate::story::text(
-        &Teller::of(recording, None),
-        &recording.lines.iter().collect::<Vec<_>>(),
-        nodes,
-        &[],
-        usize::MAX,
-    )
+    Steps::of(&Teller::of(recording, &Vocabulary::default()), &Explanation::by_all_steps(recording), nodes)
+        .text(usize::MAX)
 }
 
 /// Formats some lines of a run as a story. They need not belong to a recording.
@@ -86,6 +84,11 @@ pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
     let mut recording = Recording::default();
     recording.lines = events.iter().copied().cloned().collect();
     story(&recording, nodes)
+}
+
+/// Says which nodes the other names in a report mean, unless it spells them out: `s1 is n2, s2 is n3`.
+pub fn other_names(harness: &Harness) -> Option<String> {
+    aliases(harness).filter(|_| Vocabulary::of(harness).keeps_aliases())
 }
 
 /// Says which nodes the other names in facts and violations mean: `s1 is n2, s2 is n3`.
@@ -97,12 +100,22 @@ pub fn aliases(harness: &Harness) -> Option<String> {
     (!named.is_empty()).then(|| named.join(", ") + more)
 }
 
-/// Lists the settings of the protocol that a scenario makes, each as `key=value`.
-pub fn settings(file: &ScenarioFile) -> Vec<String> {
-    let common = file.config.iter().map(|(key, value)| format!("{key}={value}"));
+/// Describes a failure as what a run does: `violated agreement: n1 has decided 1, and n2 has decided 2`.
+pub(crate) fn failure(reason: &Reason, evidence: &str) -> String {
+    if reason.is_stall() {
+        format!("never recovered: {evidence}")
+    } else {
+        format!("violated {}: {evidence}", reason.check)
+    }
+}
+
+/// Describes a cluster with the settings of its protocol: `raft with 3 nodes, pre_vote=true`.
+pub(crate) fn cluster(file: &ScenarioFile, with_settings: bool) -> String {
+    let common = file.config.iter().filter(|(key, _)| *key != "bugs").map(|(key, value)| format!("{key}={value}"));
     let of_nodes = file
         .node_config
         .iter()
         .flat_map(|(node, keys)| keys.iter().map(move |(key, value)| format!("{key}={value} at {node}")));
-    common.chain(of_nodes).collect()
+    let cluster = format!("{} with {}", file.protocol, count(file.nodes.into(), "node"));
+    Vec::from_iter([cluster].into_iter().chain(common.chain(of_nodes).filter(|_| with_settings))).join(", ")
 }

@@ -1,18 +1,19 @@
 //! Finds and reports the smallest form of a failing run, for every command that shrinks and for the site.
 
-use crate::correction::Correction;
-use crate::run::required;
+use crate::account::described;
+use crate::run::{failure, required};
+use crate::sheet::Sheet;
+use crate::shrunk;
+use crate::steps::Steps;
 use crate::table::{count, number};
-use crate::told::Teller;
+use crate::vocabulary::Vocabulary;
 use crate::why::Explanation;
-use crate::{shrunk, story};
 use serde_json::{Map, Value, json};
-use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::observe::trace::Recording;
+use splitbrain_core::node::SortedSet;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::design::PACE;
-use splitbrain_scenario::{Expect, RunOptions, Runnable, Scenario, ScenarioFile};
+use splitbrain_scenario::{Expect, RunOptions, Runnable, Scenario, ScenarioFile, VerdictKind};
 use splitbrain_search::hunt::{self, Candidate, Similar, plainer_failure, shorter_failure};
 use splitbrain_search::shrink::{
     Failure as Found, Form, Load, Part, Phase, Schedule, Stage, first_failure, parts, smallest_form,
@@ -23,6 +24,8 @@ pub type Progress<'p> = &'p mut dyn FnMut(&str);
 
 /// The maximum number of lines about steps. Two screens then hold the whole report.
 const LINES_MAX: usize = 90;
+/// The same for a run that has kept its repetitions. Only its key steps matter.
+const CONDENSED_MAX: usize = 28;
 /// The same for a timeline of faults and operations, which is long if nothing could be removed.
 const TIMELINE_MAX: usize = 60;
 
@@ -35,18 +38,30 @@ struct Smallest {
     is_minimal: bool,
     /// What its steps prove.
     meaning: Option<&'static str>,
-    /// The steps in words.
-    story: Vec<String>,
+    /// Its failure in words, unless servers have run it.
+    told: Option<Told>,
     /// The parts of the scenario, if only that was simplified.
     parts: Vec<Part>,
     /// The faults and operations of real servers.
     timeline: Vec<String>,
-    /// The run without its repetitions, if only the scenario was simplified.
-    condensed: Option<(Recording, Explanation)>,
+    /// Whether only its scenario was simplified.
+    is_scenario: bool,
     /// The other names of nodes.
     aliases: Option<String>,
-    /// What the violated check requires, and the settings that the failure needs.
-    notes: Vec<String>,
+    /// What the violated check requires.
+    required: Option<String>,
+    /// The protocol, with the settings that the failure needs.
+    cluster: String,
+    /// The planted bugs, with their descriptions.
+    bugs: Vec<String>,
+}
+
+/// A failure in words.
+struct Told {
+    /// One sentence, and further reasons.
+    answer: (String, Vec<String>),
+    explanation: Explanation,
+    steps: Steps,
 }
 
 impl Smallest {
@@ -61,18 +76,20 @@ impl Smallest {
             evidence,
             is_minimal: false,
             meaning: None,
-            story: Vec::new(),
+            told: None,
             parts,
             timeline,
-            condensed: None,
+            is_scenario: false,
             aliases: None,
-            notes: Vec::new(),
+            required: None,
+            cluster: String::new(),
+            bugs: Vec::new(),
         }
     }
 
     /// Returns the lengths of the prefix and of the cycle, if the run ends in one.
     fn lasso(&self) -> Option<(usize, usize)> {
-        let (_, explanation) = self.condensed.as_ref()?;
+        let Told { explanation, .. } = self.told.as_ref()?;
         Some((explanation.steps.len(), explanation.cycle.as_ref()?.len()))
     }
 }
@@ -108,9 +125,21 @@ impl Shrunk {
         &self.smallest.evidence
     }
 
-    /// Returns the report with the verdict and the steps.
-    pub fn text(&self) -> String {
-        report(&self.failed, &self.smallest)
+    /// Returns the report with the verdict and the steps. `verbose` adds the sizes, and the parts that it needs.
+    pub fn text(&self, verbose: bool) -> String {
+        let mut sheet = answer(&self.failed, &self.smallest, verbose);
+        body(&mut sheet, &self.failed, &self.smallest);
+        sheet.text()
+    }
+
+    /// Returns the report for a reader who has just been told the failure.
+    pub fn sequel(&self, verbose: bool) -> String {
+        let mut sheet = Sheet::new(verbose);
+        let Smallest { evidence, told, .. } = &self.smallest;
+        let answer = told.as_ref().map_or(evidence, |told| &told.answer.0);
+        sheet.add("shrunk", (*evidence != self.failed.evidence).then(|| answer.clone()));
+        body(&mut sheet, &self.failed, &self.smallest);
+        sheet.text()
     }
 
     /// Describes the run as JSON, without its scenario.
@@ -184,14 +213,19 @@ impl<'e> Failing<'e> {
 
         start.file.expect = expecting(&failed.file.expect, &failed).into();
         let mut smallest = shrink(&load, start, by_steps, progress);
-        smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
-        smallest.notes.extend(required(entry, &failed.reason.check));
-        if load(&smallest.file).is_some_and(|ready| ready.kind().varies_config) {
+        smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::other_names(&ready.harness()));
+        smallest.required = required(entry, &failed.reason.check);
+        let has_settings = load(&smallest.file).is_some_and(|ready| ready.kind().varies_config);
+        if has_settings {
             drop_needless_settings(&load, &mut smallest.file);
-            let settings = shrunk::settings(&smallest.file);
-            smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
         }
-        smallest.story = told(&load, &smallest, entry);
+        smallest.cluster = shrunk::cluster(&smallest.file, has_settings);
+        if let Some(ready) = load(&smallest.file).filter(|_| smallest.timeline.is_empty()) {
+            smallest.told = told(&*ready, &failed.reason.check, smallest.is_scenario);
+        }
+        let rows = smallest.told.iter().flat_map(|told| &told.steps.rows);
+        let bugs = SortedSet::from_iter(rows.flat_map(|row| &row.bugs));
+        smallest.bugs = bugs.into_iter().map(|bug| described(bug, entry.bugs)).collect();
         Shrunk { failed, smallest }
     }
 }
@@ -260,7 +294,7 @@ fn shrink(load: &Load, start: Found, by_steps: bool, progress: Progress) -> Smal
         }
         Form::Scenario(simple) => {
             let parts = if interrupt::is_set() { Vec::new() } else { parts(load, &simple) };
-            Smallest { parts, condensed: condensed(load, &simple), ..Smallest::of(simple) }
+            Smallest { parts, is_scenario: true, ..Smallest::of(simple) }
         }
         Form::Timeline(simple) => {
             let recording = load(&simple.file).and_then(|ready| ready.run(simple.seed(), true).recording);
@@ -279,63 +313,56 @@ fn in_words(stage: Stage) -> String {
     }
 }
 
-fn condensed(load: &Load, found: &Found) -> Option<(Recording, Explanation)> {
-    let options = RunOptions { words: true, ..RunOptions::recording(true) };
-    let finished = load(&found.file).filter(|_| !interrupt::is_set())?.run_with(found.seed(), options);
-    let explanation = Explanation::by_condensing(&finished, finished.recording.as_ref()?, &found.reason.check);
-    Some((finished.recording?, explanation))
-}
-
-/// Returns the steps of the smallest run in words, with their headings.
-fn told(load: &Load, smallest: &Smallest, entry: &Entry) -> Vec<String> {
-    let nodes = smallest.file.nodes;
-    if let Some((recording, explanation)) = &smallest.condensed {
-        let teller = Teller::of(recording, None);
-        let roles = if explanation.cycle.is_none() { ", and the last changes of roles" } else { "" };
-        let cycle = explanation.lines_of_cycle(recording);
-        let cycle = cycle.map(|cycle| story::text(&teller, &cycle, nodes, entry.bugs, LINES_MAX / 3));
-        let room = LINES_MAX.saturating_sub(cycle.as_ref().map_or(0, Vec::len));
-
-        let mut lines = vec![format!("steps      the faults, the first step of each kind{roles}")];
-        lines.extend(story::text(&teller, &explanation.lines(recording), nodes, entry.bugs, room));
-        lines.extend(cycle.iter().map(|_| format!("cycle      {}", explanation.about_cycle())));
-        lines.extend(cycle.into_iter().flatten());
-        return lines;
+fn told(ready: &dyn Runnable, check: &str, is_scenario: bool) -> Option<Told> {
+    // The steps would be those of a run that is cut short.
+    if (is_scenario || !ready.kind().is_cheap_to_repeat) && interrupt::is_set() {
+        return None;
     }
-
-    let Some(ready) = smallest.file.schedule.as_ref().and_then(|_| load(&smallest.file)) else { return Vec::new() };
-    let Some(recording) = ready.run(0, true).recording else { return Vec::new() };
-    let lines: Vec<_> = recording.lines.iter().collect();
-    let correction = Correction::of_schedule(&*ready, &recording);
-    let story = story::text(&Teller::of(&recording, correction.as_ref()), &lines, nodes, entry.bugs, LINES_MAX);
-    [vec!["steps".to_owned()], story].concat()
+    let seed = if is_scenario { ready.scenario().file.seeds_to_run().first } else { 0 };
+    let finished = ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) });
+    let explanation = match is_scenario {
+        true => Explanation::by_condensing(&finished, finished.recording.as_ref()?, check),
+        false => Explanation::by_all_steps(finished.recording.as_ref()?),
+    };
+    let steps = Steps::of_failure(ready, seed, &finished, &explanation);
+    let (answer, reasons) = failure(&finished, &Vocabulary::of(&ready.harness()));
+    Some(Told { answer: (steps.renumbered(&answer, finished.recording.as_ref()?), reasons), explanation, steps })
 }
 
-fn report(failed: &Found, smallest: &Smallest) -> String {
-    let check = &failed.reason.check;
-    let verdict = if failed.reason.is_stall() { check.clone() } else { format!("violated {check}") };
-    let mut lines = vec![
-        format!("verdict    {verdict}: {}", smallest.evidence),
-        format!("before     {}", shrunk::size(&failed.file, failed.steps)),
-        format!("now        {}", shrunk::size(&smallest.file, smallest.steps)),
-    ];
-    lines.extend(smallest.meaning.map(|meaning| format!("           {meaning}")));
+fn answer(failed: &Found, smallest: &Smallest, verbose: bool) -> Sheet {
+    let verdict = if failed.reason.is_stall() { VerdictKind::Stalled } else { VerdictKind::Violated };
+    let plain = || (format!("The run {}", shrunk::failure(&failed.reason, &smallest.evidence)), Vec::new());
+    let (answer, further) = smallest.told.as_ref().map_or_else(plain, |told| told.answer.clone());
+    let mut sheet = Sheet::answering(verdict, &answer, verbose);
+    sheet.add("", further);
+    sheet.add("required", smallest.required.clone());
+    sheet
+}
+
+fn body(sheet: &mut Sheet, failed: &Found, smallest: &Smallest) {
+    sheet.add("cluster", [smallest.cluster.clone()]);
+    sheet.add("bug", smallest.bugs.clone());
+    sheet.add("names", smallest.aliases.clone());
+    sheet.detail("before", [shrunk::size(&failed.file, failed.steps)]);
+    sheet.detail("now", [shrunk::size(&smallest.file, smallest.steps)]);
     if let Some((prefix, cycle @ 1..)) = smallest.lasso() {
-        lines.push(format!(
-            "           without repetitions: a prefix of {}, and a cycle of {cycle}",
-            count(prefix as u64, "step")
-        ));
+        let prefix = count(prefix as u64, "step");
+        sheet.detail("", [format!("without repetitions: a prefix of {prefix}, and a cycle of {cycle}")]);
     }
-    lines.extend(smallest.notes.iter().cloned());
-    lines.extend(smallest.aliases.iter().map(|aliases| format!("names      {aliases}")));
 
-    lines.extend(smallest.story.iter().cloned());
-    if !smallest.timeline.is_empty() {
-        lines.extend(section("timeline", &smallest.timeline, TIMELINE_MAX));
+    sheet.gap();
+    if let Some(Told { steps, .. }) = &smallest.told {
+        let meaning =
+            smallest.meaning.or(smallest.is_scenario.then_some("the faults, and the last steps of each kind"));
+        sheet.block([format!("steps      {}", meaning.unwrap_or_default()).trim_end().to_owned()]);
+        sheet.block(steps.text(if smallest.is_scenario && !sheet.is_verbose { CONDENSED_MAX } else { LINES_MAX }));
     }
-    lines.extend(shrunk::parts(&smallest.parts));
-    lines.push(String::new());
-    joined(lines)
+    if !smallest.timeline.is_empty() {
+        sheet.block(section("timeline", &smallest.timeline, TIMELINE_MAX));
+    }
+    if sheet.is_verbose {
+        sheet.block(shrunk::parts(&smallest.parts));
+    }
 }
 
 /// Returns the last lines of a story, below a label.

@@ -1,10 +1,13 @@
 //! Reports a sweep over many seeds as text.
 
 use crate::run::{command, command_on, command_with, fault_lines, fault_row};
+use crate::sheet::Sheet;
 use crate::table::{columns, count, number};
+use crate::told::in_a_row;
 use crate::twice;
+use crate::vocabulary::{Vocabulary, listed};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_experiment::may_differ;
@@ -13,108 +16,137 @@ use splitbrain_scenario::{Scenario, VerdictKind};
 use splitbrain_search::outcomes::Outcome;
 use splitbrain_search::sweep::{BugTotal, Counted, Group, Operations, Repeated, SweepReport};
 
-/// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the command
-/// to repeat it.
-pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String {
+/// Formats the report on a sweep: the answer, and each kind of failure with its shortest run and the command to repeat
+/// it. `verbose` adds the set-up and all counters.
+pub fn text(
+    entry: &Entry,
+    scenario: &Scenario,
+    (report, vocabulary): (&SweepReport, &Vocabulary),
+    verbose: bool,
+) -> String {
+    let (answer, reasons) = answer(scenario, report);
+    let mut sheet = Sheet::answering(report.verdict, &answer, verbose);
+    let is_told = |reason: &&String| report.failures.iter().any(|group| reason.starts_with(&group.cause));
+    sheet.add("", reasons.iter().filter(|reason| verbose || !is_told(reason)).cloned());
+    for group in report.failures.iter().filter(|group| group.kind != VerdictKind::Nondeterministic) {
+        sheet.gap();
+        sheet.block(failure(scenario, group, vocabulary));
+    }
+    sheet.block(nondeterminism(scenario, &report.twice));
+
+    sheet.gap();
+    if let Some(name) = &scenario.file.expect.violates {
+        sheet.add("expected", [format!("a violation of {name}, of at least one seed:")]);
+        sheet.add("", outcomes(scenario, report));
+    }
+    let Operations { begun, done, .. } = report.operations;
+    sheet.add("clients", (begun > 0).then(|| format!("{} of {} succeeded", number(done), count(begun, "request"))));
+    sheet.block(crate::properties::table(&report.sometimes, true));
+    details(&mut sheet, entry, scenario, report);
+
+    sheet.add("digest", [format!("{} over all seeds", report.digest)]);
+    if report.found == Some(0) && scenario.file.schedule.is_none() {
+        sheet.add("try", [command_on("sweep", scenario, &more_seeds(report))]);
+    }
+    sheet.add("repeat", [repeat(scenario, report)]);
+    sheet.text()
+}
+
+/// Returns a sentence about all seeds, and the reasons that it leaves out.
+fn answer<'r>(scenario: &Scenario, report: &'r SweepReport) -> (String, &'r [String]) {
+    let seeds = count(report.count, "seed");
+    let failed: u64 = report.failures.iter().map(|group| group.count).sum();
+    if failed > 0 {
+        let kinds = report.failures.iter().map(|group| format!("{} with {}", number(group.count), name_of(group)));
+        let verb = if report.failures.len() == 1 { name_of(&report.failures[0]) } else { listed(kinds) };
+        return (format!("{} of {seeds} failed: {verb}", number(failed)), &report.reasons);
+    }
+    if let Some((first, rest)) = report.reasons.split_first().filter(|_| report.verdict != VerdictKind::Pass) {
+        return match report.count {
+            0 => (format!("The sweep has no result: {first}"), rest),
+            _ => (format!("Nothing unsafe happened in {seeds}, but the sweep proves too little: {first}"), rest),
+        };
+    }
+    let (expect, timeout) = (&scenario.file.expect, scenario.file.workload.timeout);
+    if expect.violates.is_some() || expect.stalls.is_some() {
+        return (format!("Each of {seeds} ended as the scenario expects"), &report.reasons);
+    }
+
+    let mut caveats = Vec::new();
+    if let Some(Counted { seeds: lossy @ 1.., .. }) = report.counted.get(LOST_WRITES) {
+        caveats.push(format!("{} of them lost acknowledged writes", number(*lossy)));
+    }
+    if report.operations.longest_gap >= timeout {
+        caveats.push(format!("the longest outage took {}", report.operations.longest_gap.rounded()));
+    }
+    caveats.extend((report.vacuous > 0).then(|| format!("{} of them tested nothing", number(report.vacuous))));
+    let bugs = report.bugs.iter().filter(|bug| bug.seeds > 0);
+    caveats.extend(bugs.map(|bug| format!("the planted bug {} took effect in {}", bug.bug, number(bug.seeds))));
+
+    let checked = if expect.except.is_empty() { "" } else { " that was checked" };
+    let held = format!("Every guarantee{checked} held in {seeds}");
+    (if caveats.is_empty() { held } else { format!("{held}, but {}", in_a_row(&caveats)) }, &report.reasons)
+}
+
+fn name_of(group: &Group) -> String {
+    match group.kind {
+        VerdictKind::Violated => format!("a violation of {}", group.cause),
+        VerdictKind::Stalled => "a stall".to_owned(),
+        VerdictKind::Unmet => format!("the unmet expectation {}", group.cause),
+        VerdictKind::Nondeterministic => "a run that does not repeat".to_owned(),
+        other => format!("the verdict {other}"),
+    }
+}
+
+fn details(sheet: &mut Sheet, entry: &Entry, scenario: &Scenario, report: &SweepReport) {
     let nodes = match scenario.drawn {
         Some(_) => "a different variant for each seed".to_owned(),
         None => count(u64::from(scenario.file.nodes), "node"),
     };
-    let mut lines = vec![
-        format!("{}: {}", scenario.id, scenario.file.about),
-        String::new(),
-        format!("verdict    {}", report.verdict),
-    ];
-    lines.extend(report.reasons.iter().map(|reason| format!("           {reason}")));
-    lines.extend([
-        String::new(),
-        format!("protocol   {} ({}), {nodes}", entry.name, entry.family.name),
-        format!("seeds      {} ({}): {} as expected", report.seeds, number(report.count), number(report.passed)),
-    ]);
+    sheet.detail("scenario", [format!("{}: {}", scenario.id, scenario.file.about)]);
+    sheet.detail("protocol", [format!("{} ({}), {nodes}", entry.name, entry.family.name)]);
+    sheet.detail(
+        "seeds",
+        [format!("{} ({}): {} as expected", report.seeds, number(report.count), number(report.passed))],
+    );
     if report.failures.is_empty() && report.count >= 100 && scenario.file.expect.violates.is_none() {
         let most = may_differ(report.count as usize) * 100.0;
         // A large sweep must not claim that 0.00 % fail.
         let decimals = (report.count.ilog10() as usize).saturating_sub(1).max(2);
-        lines.push(format!("           so at most {most:.decimals$} % of all seeds fail, with 95 % confidence"));
+        sheet.detail("", [format!("so at most {most:.decimals$} % of all seeds fail, with 95 % confidence")]);
     }
     if report.vacuous > 0 {
         let what = "would be vacuous on their own, because something in the scenario was not used";
-        lines.push(format!("           {} {what}", number(report.vacuous)));
-    }
-    if let Some(name) = &scenario.file.expect.violates {
-        lines.push(format!("expected   a violation of {name}, of at least one seed:"));
-        lines.extend(outcomes(scenario, report));
+        sheet.detail("", [format!("{} {what}", number(report.vacuous))]);
     }
     let Operations { begun, done, .. } = report.operations;
     let (steps, begun) = (count(report.steps, "step"), count(begun, "operation"));
-    lines.push(format!("ran        {steps}, {begun} of which {} done", number(done)));
-    lines.extend(faults_and_bugs(report));
-    lines.extend(counted(report));
-    lines.extend(crate::properties::table(&report.sometimes, true));
-    for (place, (reach, seeds)) in report.reached.iter().enumerate() {
-        let name = if place == 0 { "reached" } else { "" };
-        lines.push(format!("{name:<10} {reach} in {} of {} seeds", number(*seeds), number(report.count)));
-    }
-    if report.twice.seeds > 0 {
-        let Repeated { seeds, differing, .. } = &report.twice;
-        let came = if *differing == 0 {
-            "the same each time".to_owned()
-        } else {
-            format!("{} of them gave different runs", number(*differing))
-        };
-        lines.push(format!("twice      {} run twice: {came}", count(*seeds, "seed")));
-    }
-    lines.push(format!("digest     {} over all seeds", report.digest));
-    for group in report.failures.iter().filter(|group| group.kind != VerdictKind::Nondeterministic) {
-        lines.push(String::new());
-        lines.extend(failure(scenario, group));
-    }
-    lines.extend(nondeterminism(scenario, &report.twice));
-    if !report.failures.is_empty() {
-        lines.push(String::new());
-    }
-    if report.found == Some(0) && scenario.file.schedule.is_none() {
-        lines.push(format!("try        {}", command_on("sweep", scenario, &more_seeds(report))));
-    }
-    lines.push(format!("repeat     {}", repeat(scenario, report)));
-    joined(lines)
-}
+    sheet.detail("ran", [format!("{steps}, {begun} of which {} done", number(done))]);
 
-/// Lists how often each fault and each planted bug took effect.
-fn faults_and_bugs(report: &SweepReport) -> Vec<String> {
-    let mut lines = Vec::new();
+    let in_seeds = |seeds: u64| format!("in {} of {} seeds", number(seeds), number(report.count));
     let fault = |fault: &FaultCount| {
-        let mut row = fault_row(fault);
-        if fault.absent > 0 {
-            row.push(format!("not in {}", count(fault.absent, "seed")));
-        }
-        row
+        let absent = (fault.absent > 0).then(|| format!("not in {}", count(fault.absent, "seed")));
+        fault_row(fault).into_iter().chain(absent).collect()
     };
-    for (place, line) in fault_lines(report.faults.iter().map(fault).collect()).iter().enumerate() {
-        lines.push(format!("{:<10} {line}", if place == 0 { "faults" } else { "" }));
-    }
-    let bug = |bug: &BugTotal| {
-        let seeds = format!("in {} of {} seeds", number(bug.seeds), number(report.count));
-        vec![bug.bug.clone(), format!("took effect {}", times(bug.acted)), seeds]
-    };
-    for (place, line) in columns(&report.bugs.iter().map(bug).collect::<Vec<_>>()).iter().enumerate() {
-        lines.push(format!("{:<10} {line}", if place == 0 { "bugs" } else { "" }));
-    }
-    lines
-}
+    sheet.detail("faults", fault_lines(report.faults.iter().map(fault).collect()));
+    let bug = |bug: &BugTotal| vec![bug.bug.clone(), format!("took effect {}", times(bug.acted)), in_seeds(bug.seeds)];
+    sheet.detail("bugs", columns(&Vec::from_iter(report.bugs.iter().map(bug))));
+    let counted = report.counted.iter().map(|(name, Counted { most, seeds })| match seeds {
+        0 => format!("{name}: 0"),
+        _ => format!("{name}: up to {}, {}", number(*most), in_seeds(*seeds)),
+    });
+    sheet.detail("counted", counted);
+    sheet.detail("reached", report.reached.iter().map(|(reach, seeds)| format!("{reach} {}", in_seeds(*seeds))));
 
-/// Lists the numbers that the checks have counted. A sweep can pass although it has lost writes.
-fn counted(report: &SweepReport) -> Vec<String> {
-    let mut lines = Vec::new();
-    for (name, Counted { most, seeds }) in &report.counted {
-        let label = if lines.is_empty() { "counted" } else { "" };
-        let amount = match seeds {
-            0 => "0".to_owned(),
-            _ => format!("up to {}, in {} of {} seeds", number(*most), number(*seeds), number(report.count)),
+    if let Repeated { seeds: seeds @ 1.., differing, all, .. } = &report.twice
+        && (*all || sheet.is_verbose)
+    {
+        let came = match differing {
+            0 => "the same each time".to_owned(),
+            _ => format!("{} of them gave different runs", number(*differing)),
         };
-        lines.push(format!("{label:<10} {name}: {amount}"));
+        sheet.add("twice", [format!("{} run twice: {came}", count(*seeds, "seed"))]);
     }
-    lines
 }
 
 /// Formats a table with one line for each scenario.
@@ -151,7 +183,7 @@ fn outcomes(scenario: &Scenario, report: &SweepReport) -> Vec<String> {
         vec![count(outcome.count, "seed"), outcome.shown.to_string(), command]
     };
     let rows: Vec<Vec<String>> = report.outcomes.iter().map(row).collect();
-    columns(&rows).iter().map(|line| format!("           {line}")).collect()
+    columns(&rows)
 }
 
 /// Suggests ten times as many seeds, starting after the last one.
@@ -177,13 +209,13 @@ fn names(some: &[String], count: u64) -> String {
     format!("{noun} {}{more}", some.join(", "))
 }
 
-fn failure(scenario: &Scenario, group: &Group) -> Vec<String> {
+fn failure(scenario: &Scenario, group: &Group, vocabulary: &Vocabulary) -> Vec<String> {
     let named = names(&group.seeds, group.count);
     let seed = group.shortest.parse().unwrap_or(0);
     let kind = if group.kind == VerdictKind::Stalled { String::new() } else { format!("{} ", group.kind) };
     let mut lines = vec![format!("{kind}{}: {} ({named})", group.cause, count(group.count, "seed"))];
     for (place, reason) in group.evidence.iter().take(REASONS_SHOWN).enumerate() {
-        lines.push(format!("  {:<8} {reason}", if place == 0 { "seen" } else { "" }));
+        lines.push(format!("  {:<8} {}", if place == 0 { "seen" } else { "" }, vocabulary.spell(reason)));
     }
     if group.evidence.len() > REASONS_SHOWN {
         lines.push(format!("           and {}", count((group.evidence.len() - REASONS_SHOWN) as u64, "more reason")));

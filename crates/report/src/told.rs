@@ -1,58 +1,92 @@
-//! Tells the steps of a failure in the words of the paper, and marks those in which a planted bug takes effect.
+//! Tells single steps in sentences, with the words of the paper.
 //!
 //! A protocol without such words gets the text of its trace, without braces and hashes.
 
 use crate::causes::lines_of;
-use crate::correction::Correction;
 use crate::trace;
+use crate::vocabulary::{Vocabulary, listed, request_in_words};
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{NodeId, PlantedBug, SortedMap, SortedSet};
+use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::story::by_number;
 use splitbrain_engine::observe::fields;
 use splitbrain_engine::observe::plain::without_braces;
-use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent, kind_of};
+use splitbrain_engine::observe::trace::{Line, Recording, Sent, TraceEvent, kind_of};
+use splitbrain_engine::run::schedule::timer_name;
 
 /// The maximum number of characters in the text of an operation or a reply.
 const LETTERS_MAX: usize = 100;
 
 /// A step, or an event between two steps.
-pub struct ToldStep {
-    /// The index of its first line in the trace.
-    pub line: usize,
-    /// What reaches the node, such as `<- n1 asks for votes in term 2`.
-    pub event: String,
+pub(crate) struct ToldStep {
+    pub event: Event,
     /// What changes.
     pub changes: Vec<String>,
+    /// The messages of this step that the network drops.
+    pub losses: Vec<String>,
     /// What the node logs.
     pub logs: Vec<String>,
     /// The planted bugs that take effect.
     pub mistakes: Vec<String>,
-    /// How a correct node differs, if this is the first step in which it does.
-    pub correction: Option<String>,
+}
+
+/// What begins a step.
+#[derive(PartialEq, Eq)]
+pub(crate) enum Event {
+    /// A message, as a sentence about its sender.
+    Hears(String),
+    /// A message without words, with its sender.
+    Receives(String),
+    Timer(String),
+    /// A whole sentence.
+    Other(String),
+}
+
+impl Event {
+    /// Says that it happens to these nodes.
+    pub fn sentence(&self, nodes: &[NodeId]) -> String {
+        let (names, count) = (listed(nodes), nodes.len());
+        match self {
+            Event::Hears(news) => format!("{names} {} that {news}", by_number(count, "hears", "hear")),
+            Event::Receives(message) => format!("{names} {} {message}", by_number(count, "receives", "receive")),
+            Event::Timer(name) if count == 1 => format!("the {name} timer of {names} fires"),
+            Event::Timer(name) => format!("the {name} timers of {names} fire"),
+            Event::Other(sentence) => sentence.clone(),
+        }
+    }
 }
 
 /// Something that a node does in a step.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Action {
     pub text: String,
-    pub is_message: bool,
+    pub kind: ActionKind,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ActionKind {
+    Change,
+    Sync,
+    Message,
+    Timer,
 }
 
 /// Tells the steps of a recorded run.
-pub struct Teller<'r> {
-    recording: &'r Recording,
+pub(crate) struct Teller<'r> {
+    pub recording: &'r Recording,
+    pub vocabulary: &'r Vocabulary,
     /// Whether the protocol has words for its messages.
-    has_words: bool,
+    pub has_words: bool,
     /// The new roles of nodes, by the number of the step.
     roles: SortedMap<u64, String>,
-    correction: Option<&'r Correction>,
 }
 
 impl<'r> Teller<'r> {
-    /// Prepares the story of a run.
-    pub fn of(recording: &'r Recording, correction: Option<&'r Correction>) -> Self {
+    pub fn of(recording: &'r Recording, vocabulary: &'r Vocabulary) -> Self {
         let is_message = |line: &Line| matches!(line.what, TraceEvent::Sent { .. });
-        let has_words =
-            recording.lines.iter().position(is_message).is_none_or(|line| recording.words_of(line).is_some());
+        let has_words = match recording.lines.iter().position(is_message) {
+            Some(line) => recording.words_of(line).is_some(),
+            None => (0..recording.lines.len()).any(|line| recording.words_of(line).is_some()),
+        };
 
         let (mut roles, mut latest) = (SortedMap::new(), SortedMap::<NodeId, String>::new());
         for view in recording.views.iter().filter(|_| has_words) {
@@ -62,76 +96,96 @@ impl<'r> Teller<'r> {
             }
         }
 
-        Teller { recording, has_words, roles, correction }
-    }
-
-    /// Returns whether the protocol has words for its messages.
-    pub fn has_words(&self) -> bool {
-        self.has_words
-    }
-
-    /// Returns the run.
-    pub fn recording(&self) -> &'r Recording {
-        self.recording
+        Teller { recording, vocabulary, has_words, roles }
     }
 
     /// Tells the step that begins with this line.
     pub fn step(&self, line: usize) -> ToldStep {
         let first = &self.recording.lines[line];
-        let mut told = ToldStep {
-            line,
-            event: self.event(line),
-            changes: Vec::new(),
-            logs: Vec::new(),
-            mistakes: Vec::new(),
-            correction: None,
-        };
-
-        let mut is_elected = false;
+        let (mut changes, mut logs, mut mistakes, mut is_elected) = (Vec::new(), Vec::new(), Vec::new(), false);
         for index in self.effects(line) {
             match &self.recording.lines[index].what {
-                TraceEvent::Logged { line } if line.kind == LogKind::Mistake => told.mistakes.push(line.text.clone()),
-                TraceEvent::Logged { line } => told.logs.push(line.to_string()),
+                TraceEvent::Logged { line } if line.kind == LogKind::Mistake => mistakes.push(line.text.clone()),
+                TraceEvent::Logged { line } => logs.push(line.to_string()),
                 TraceEvent::Changed { before, after } => {
                     let whole = || Vec::from_iter((!self.has_words).then(|| after.clone()));
-                    told.changes.extend(fields::changes(before, after).unwrap_or_else(whole));
+                    changes.extend(fields::changes(before, after).unwrap_or_else(whole));
                 }
                 TraceEvent::Fact { leads, .. } => {
                     is_elected |= leads.is_some();
-                    told.changes.extend(self.effect(index));
+                    changes.extend(self.effect(index));
                 }
-                TraceEvent::Replied { done, .. } if *done || self.has_words => told.changes.extend(self.effect(index)),
+                TraceEvent::Replied { done, .. } if *done || self.has_words => changes.extend(self.effect(index)),
                 _ => {}
             }
         }
 
         let mut said = SortedSet::new();
-        told.changes.retain(|change| said.insert(change.clone()));
+        changes.retain(|change| said.insert(change.clone()));
 
         if is_step(&first.what) && !matches!(first.what, TraceEvent::Started) {
             let role = self.roles.get(&first.step).filter(|_| !is_elected);
-            told.changes.splice(..0, role.map(|role| format!("becomes a {role}")));
+            changes.splice(..0, role.map(|role| format!("becomes a {role}")));
         }
-        let correction = self.correction.filter(|correction| correction.line == line);
-        told.correction = correction.map(|correction| correction.text.clone());
-        told
+        ToldStep { event: self.event(line), changes, losses: self.losses(line), logs, mistakes }
     }
 
     /// Returns the indexes of the lines that follow from this one.
-    fn effects(&self, line: usize) -> impl Iterator<Item = usize> {
+    pub fn effects(&self, line: usize) -> std::ops::Range<usize> {
         line + 1..line + lines_of(self.recording, &[line]).len()
     }
 
-    fn event(&self, line: usize) -> String {
-        match (&self.recording.lines[line].what, self.recording.words_of(line)) {
-            (TraceEvent::Delivered { from, .. }, Some(words)) => format!("<- {from} {words}"),
-            (what @ TraceEvent::Delivered { .. }, None) => without_braces(&trace::words(what)),
-            (TraceEvent::Synced { lie: false, .. }, _) if self.has_words => "disk has synced".to_owned(),
-            (what @ (TraceEvent::Answered { .. } | TraceEvent::Requested { .. }), _) => {
-                shortened(trace::words(what), LETTERS_MAX)
+    fn event(&self, line: usize) -> Event {
+        let Line { node, what, .. } = &self.recording.lines[line];
+        let (node, spell) = (listed(node), |text: &str| self.vocabulary.spell(&shortened(text, LETTERS_MAX)));
+        Event::Other(match what {
+            TraceEvent::Delivered { from, text, .. } => {
+                return match self.recording.words_of(line) {
+                    Some(words) => Event::Hears(format!("{from} {}", self.vocabulary.spell(words))),
+                    None => Event::Receives(format!("{} from {from}", self.vocabulary.spell(&without_braces(text)))),
+                };
             }
-            (what, _) => trace::words(what),
+            TraceEvent::Fired { timer } => return Event::Timer(self.vocabulary.spell(&timer_name(timer))),
+            TraceEvent::Synced { lie: false, .. } => format!("the disk of {node} has synced"),
+            TraceEvent::Begun { request, op } => format!("{} begins: {}", request_in_words(*request), spell(op)),
+            TraceEvent::Requested { request, op } => {
+                format!("{node} gets {}: {}", request_in_words(*request), spell(op))
+            }
+            TraceEvent::Answered { request, reply, .. } => {
+                format!("{} is done: {}", request_in_words(*request), spell(reply))
+            }
+            TraceEvent::Refused { request } => format!("{} is refused", request_in_words(*request)),
+            TraceEvent::GaveUp { request, .. } => {
+                format!("{} ends with an unknown outcome", request_in_words(*request))
+            }
+            TraceEvent::Undelivered { from, name, why } => {
+                format!("the {} from {from} to {node} is lost: {why}", name.kind)
+            }
+            TraceEvent::Links { healed, from, to } => {
+                let change = if *healed { "arrive again" } else { "no longer arrive" };
+                format!("messages from {} to {} {change}", listed(from), listed(to))
+            }
+            TraceEvent::ClockPut { reads, ppm: 0 } => format!("the clock of {node} is set to {}", reads.rounded()),
+            TraceEvent::ClockPut { ppm: ..=-1_000_000, .. } => format!("the clock of {node} stops"),
+            TraceEvent::ClockPut { ppm, .. } => {
+                let side = if *ppm > 0 { "fast" } else { "slow" };
+                format!("the clock of {node} runs {} % too {side}", ppm.unsigned_abs() as f64 / 1e4)
+            }
+            TraceEvent::DiskEmptied => format!("{node} gets an empty disk"),
+            _ => self.vocabulary.spell(&trace::entry(&self.recording.lines[line])),
+        })
+    }
+
+    fn losses(&self, line: usize) -> Vec<String> {
+        let mut receivers: SortedMap<&str, SortedSet<NodeId>> = SortedMap::new();
+        for Line { what, .. } in &self.recording.lines[self.effects(line)] {
+            if let TraceEvent::Sent { to, name, .. } = what
+                && is_loss(what)
+            {
+                receivers.entry(&name.kind).or_default().insert(*to);
+            }
         }
+        receivers.into_iter().map(|(kind, to)| format!("its {kind} to {} is lost", listed(to))).collect()
     }
 
     /// Describes what a node does in a line, unless that is routine.
@@ -142,34 +196,46 @@ impl<'r> Teller<'r> {
             (TraceEvent::Sent { text, .. }, None) => format!("sends {}", without_braces(text)),
             (TraceEvent::Wrote { record, barrier: true }, _) => format!("syncs the record `{}`", kind_of(record)),
             (TraceEvent::Wrote { record, .. }, _) => format!("goes on without a sync of `{}`", kind_of(record)),
-            (what @ TraceEvent::Replied { .. }, _) => shortened(trace::words(what), LETTERS_MAX),
+            (TraceEvent::Replied { request, outcome, done }, _) => {
+                let answer = outcome.strip_prefix("done: ").filter(|_| *done).unwrap_or(outcome);
+                format!("answers {}: {}", request_in_words(*request), shortened(answer, LETTERS_MAX))
+            }
             _ => String::new(),
         };
-        Some(text).filter(|text| !text.is_empty())
-    }
-
-    /// Iterates over the steps, each with the index of its first line and with all that its node does.
-    pub(crate) fn actions(&self) -> impl Iterator<Item = (usize, Vec<Action>)> {
-        let firsts = (0..self.recording.lines.len()).filter(|line| is_step(&self.recording.lines[*line].what));
-        firsts.map(|line| (line, self.actions_in(line)))
+        Some(self.vocabulary.spell(&text)).filter(|text| !text.is_empty())
     }
 
     /// Returns all that a node does in the step that begins with this line.
-    pub(crate) fn actions_in(&self, line: usize) -> Vec<Action> {
+    pub fn actions(&self, line: usize) -> Vec<Action> {
         let action = |line: usize| {
-            let is_message = matches!(self.recording.lines[line].what, TraceEvent::Sent { .. });
-            Some(Action { text: self.effect(line)?, is_message })
+            let kind = match self.recording.lines[line].what {
+                TraceEvent::Sent { .. } => ActionKind::Message,
+                TraceEvent::Wrote { barrier: true, .. } => ActionKind::Sync,
+                _ => ActionKind::Change,
+            };
+            Some(Action { text: self.effect(line)?, kind })
         };
-        self.effects(line).filter_map(action).collect()
+        let (effects, timers) = (self.effects(line), &self.recording.timers_set);
+        let earlier = timers.partition_point(|(before, _)| *before <= line);
+        let timers = timers[earlier..].iter().take_while(|(before, _)| *before <= effects.end).map(|(_, timer)| {
+            Action { text: format!("restarts its {} timer", timer_name(timer)), kind: ActionKind::Timer }
+        });
+        let is_elected = self.recording.lines[effects.clone()]
+            .iter()
+            .any(|it| matches!(it.what, TraceEvent::Fact { leads: Some(_), .. }));
+        let role = self.roles.get(&self.recording.lines[line].step).filter(|_| !is_elected);
+        let role = role.map(|role| Action { text: format!("becomes a {role}"), kind: ActionKind::Change });
+        role.into_iter().chain(effects.clone().filter_map(action)).chain(timers).collect()
     }
 }
 
-/// Returns the name of a planted bug, with its description if it is one of `known`.
-pub fn described(bug: &str, known: &[PlantedBug]) -> String {
-    known
-        .iter()
-        .find(|known| known.name == bug)
-        .map_or_else(|| bug.to_owned(), |known| format!("{bug}: {}", known.about))
+/// Returns whether the network drops a message.
+pub(crate) fn is_loss(what: &TraceEvent) -> bool {
+    matches!(
+        what,
+        TraceEvent::Undelivered { .. }
+            | TraceEvent::Sent { fate: Sent::Lost | Sent::Cut | Sent::Corrupted | Sent::Overflowed, .. }
+    )
 }
 
 /// Returns whether an event is a step. The other events with a line of their own happen between steps.
@@ -189,6 +255,14 @@ pub(crate) fn is_step(what: &TraceEvent) -> bool {
     trace::begins_step(what) && !is_between
 }
 
-pub(crate) fn shortened(text: String, letters_max: usize) -> String {
-    text.char_indices().nth(letters_max).map(|(end, _)| format!("{}…", &text[..end])).unwrap_or(text)
+/// Joins what one subject does: `enters term 1, and votes for itself`.
+pub(crate) fn in_a_row(actions: &[impl AsRef<str>]) -> String {
+    match &Vec::from_iter(actions.iter().map(AsRef::as_ref))[..] {
+        [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
+        few => few.concat(),
+    }
+}
+
+pub(crate) fn shortened(text: &str, letters_max: usize) -> String {
+    text.char_indices().nth(letters_max).map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
 }

@@ -1,11 +1,10 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
-use crate::causes::{lines_of, story, story_until};
-use crate::correction::Correction;
+use crate::causes::{lines_of, names_in, story, story_until};
 use crate::repeats::{cycle, is_fault, kind_of, kinds, turning_points, without_repeats};
 use crate::trace;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
@@ -25,22 +24,16 @@ pub struct Explanation {
 /// The limits that a cluster breaks by standing still for a while.
 const PAUSES: [&str; 2] = ["unavailable-at-most", "leader-within"];
 
+/// The checks that it violates by standing still since its last fault.
+const STANDSTILLS: [&str; 4] = ["progress", "every-kind-served", "in-due-time", "leader-elected"];
+
 /// The maximum number of lines in a schedule of which every step is shown, as after `shrink`.
 const SCHEDULE_MAX: usize = 1000;
 
 /// The number of steps that `trace --why` may play to find out which ones are needed.
 pub const BUDGET: u64 = 3_000_000;
 
-/// An explanation, with what a correct node would have done in one of its steps.
-#[derive(Clone, Debug)]
-pub struct Why {
-    /// The steps.
-    pub explanation: Explanation,
-    /// `None` if no bug is planted, or if no schedule repeats the failure.
-    pub correction: Option<Correction>,
-}
-
-impl Why {
+impl Explanation {
     /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See [`needed_steps`] for
     /// the other parameters.
     pub fn of(
@@ -53,42 +46,21 @@ impl Why {
         let (recording, file) = (finished.recording.as_ref()?, &ready.scenario().file);
         let check = failed_check(&finished.summary, &file.expect)?;
         if file.schedule.as_ref().is_some_and(|lines| lines.len() <= SCHEDULE_MAX) {
-            let correction = Correction::of_schedule(ready, recording);
-            return Some(Why { explanation: Explanation::by_all_steps(recording), correction });
+            return Some(Explanation::by_all_steps(recording));
         }
 
         // The steps of an external program are too slow to play them thousands of times, and their logs seldom repeat.
-        let is_cheap = ready.kind().is_cheap_to_repeat;
-        let needed = is_cheap.then(|| needed_steps(ready, (seed, finished), budget, interrupted, progress)).flatten();
-        let steps = match &needed {
-            Some(needed) => Some(in_whole_run(recording, needed)),
-            None if is_cheap => None,
-            None => Some(story(recording)).filter(|story| !story.is_empty()).or_else(|| story_of_history(finished)),
+        let steps = match ready.kind().is_cheap_to_repeat {
+            true => needed_steps(ready, (seed, finished), budget, interrupted, progress)
+                .map(|needed| in_whole_run(recording, &needed)),
+            false => Some(story(recording)).filter(|story| !story.is_empty()).or_else(|| story_of_history(finished)),
         };
-
-        let explanation = match steps {
+        Some(match steps {
             Some(steps) => Explanation::of_steps(
                 steps.into_iter().chain(story(recording)).chain(last_answer(&finished.summary, recording)),
             ),
             None => Explanation::by_condensing(finished, recording, check),
-        };
-        Some(Why {
-            explanation,
-            correction: needed.as_ref().and_then(|needed| Correction::of_needed(needed, recording)),
         })
-    }
-}
-
-impl Explanation {
-    /// Returns the steps of [`Why::of`].
-    pub fn of(
-        ready: &dyn Runnable,
-        run: (u64, &Finished),
-        budget: u64,
-        interrupted: &AtomicBool,
-        progress: &mut dyn FnMut(usize),
-    ) -> Option<Self> {
-        Why::of(ready, run, budget, interrupted, progress).map(|why| why.explanation)
     }
 
     /// Iterates over the steps, and then over those of the cycle.
@@ -97,7 +69,7 @@ impl Explanation {
     }
 
     /// Lists every step of a short run.
-    fn by_all_steps(recording: &Recording) -> Self {
+    pub(crate) fn by_all_steps(recording: &Recording) -> Self {
         Explanation::of_steps(
             (0..recording.lines.len()).filter(|line| trace::begins_step(&recording.lines[*line].what)),
         )
@@ -106,8 +78,13 @@ impl Explanation {
     /// Explains a failure of `check` that no schedule repeats, by leaving out the repetitions in the run.
     pub fn by_condensing(finished: &Finished, recording: &Recording, check: &str) -> Self {
         let lines = &recording.lines[..];
-        let pause = match finished.summary.ending {
+        let pause = match &finished.summary.ending {
             Ending::Stalled(_) => Some((time_of_last_change(lines), lines.len())),
+            Ending::Violated(violation) if STANDSTILLS.contains(&violation.invariant) => {
+                // The faults of that instant only end the period that has failed.
+                let end = lines.partition_point(|line| line.time < violation.time);
+                Some((time_of_last_change(&lines[..end]), end))
+            }
             _ if PAUSES.contains(&check) => longest_pause(lines),
             _ => None,
         };
@@ -122,10 +99,10 @@ impl Explanation {
             Ending::Stalled(reasons) => reasons.first().and_then(|reason| reason.split(' ').next()?.parse().ok()),
             _ => None,
         };
-        let steps = without_repeats(&lines[..end], &kinds, &|line| suspect.is_some() && line.node == suspect)
-            .into_iter()
-            .filter(|step| !cycle.contains(step))
-            .collect();
+        // The cycle tells the last steps of its kinds.
+        let first = cycle.first().copied().unwrap_or(end);
+        let is_suspect = |line: &Line| suspect.is_some() && line.node == suspect;
+        let steps = without_repeats(&lines[..first], &kinds, &is_suspect, &cycle);
         Explanation { steps, cycle: Some(cycle) }
     }
 
@@ -138,14 +115,17 @@ impl Explanation {
         };
         let lines = &recording.lines[..end];
 
-        // What is right at the start can be wrong after a fault, such as a vote while there is a leader.
+        // What is wrong before a fault can be right after it, such as a vote while there is a leader.
         let fault = lines.iter().find(|line| line.time > Nanos::ZERO && is_fault(&line.what));
-        let is_later = |line: &Line| fault.is_some_and(|fault| line.time >= fault.time);
+        let is_earlier = |line: &Line| fault.is_some_and(|fault| line.time < fault.time);
 
-        Explanation::of_steps(
-            [without_repeats(lines, &kinds(lines), &is_later), turning_points(recording, end), story(recording)]
-                .concat(),
-        )
+        let is_request = |name: &str| name.parse::<RequestId>().is_ok();
+        let of_requests = match &summary.ending {
+            Ending::Violated(it) if names_in(&it.evidence).any(is_request) => story_until(recording, end, &it.evidence),
+            _ => story(recording),
+        };
+        let last = without_repeats(lines, &kinds(lines), &is_earlier, &[]);
+        Explanation::of_steps([last, turning_points(recording, end), of_requests].concat())
     }
 
     fn of_steps(steps: impl IntoIterator<Item = usize>) -> Self {

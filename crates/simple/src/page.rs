@@ -5,7 +5,7 @@ use crate::show::Shown;
 use serde_json::json;
 use splitbrain_core::node::Digest;
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_report::{causes, page};
+use splitbrain_report::page;
 use std::path::{Path, PathBuf};
 
 /// Writes the page and returns its path.
@@ -22,8 +22,10 @@ pub(crate) fn write(shown: &Shown, recording: &Recording, failure: &Failure) -> 
         "verdict": failure.kind.to_string(),
         "reasons": failure.evidence,
     });
-    let mut header = page::explained(&causes::story(recording), &shown.finished.history);
+    let mut header = page::explanation(shown.ready, failure.seed.unwrap_or(0), &shown.finished, None);
     header["run"] = about;
+    // No command repeats the failure of a test.
+    header.get_mut("failure").and_then(|failure| failure.as_object_mut()?.remove("repeat"));
     let run = page::RunWriter::default()
         .finish(&header, recording)
         .map_err(|error| format!("the page cannot be drawn: {error}"))?;

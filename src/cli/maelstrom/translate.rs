@@ -253,6 +253,8 @@ impl Test {
             (options.log_stderr, "--show=logs"),
             (options.log_net_send, "--show=sent"),
             (options.log_net_recv, "--show=received"),
+            // Exercises of Maelstrom have goals for its statistics, such as `msgs-per-op`.
+            (!options.hunt, "--verbose"),
             (options.json, "--json"),
             (options.quiet, "--quiet"),
         ];

@@ -59,7 +59,7 @@ fn every_command_finds_it() {
         let how = format!("config.how={how}");
         for way in ways.chars() {
             let (command, file) = match way {
-                'r' => (&["run", "--seed", "1"][..], &timed),
+                'r' => (&["run", "--seed", "1", "-v"][..], &timed),
                 't' => (&["trace", "--seed", "1"][..], &timed),
                 'e' => (&["explore", "--requests", "1"][..], &timed),
                 _ => (&["trace"][..], &played),

@@ -22,7 +22,11 @@ fn run_twice_shows_the_first_entry_that_differs() {
         let entry = |which: &str, line: &str| line.strip_prefix(which).unwrap_or_else(|| panic!("{line}")).to_owned();
         let (first, second) = (entry("first run", entries[0]), entry("second run", entries[1]));
         assert!(first.trim() != second.trim() && first.contains('n'), "{how}: {first} and {second}");
-        assert!(ran.out.lines().last().unwrap().contains("--seed 3 --twice"), "{}", ran.out);
+        assert!(
+            ran.out.lines().any(|line| line.starts_with("repeat") && line.contains("--seed 3 --twice")),
+            "{}",
+            ran.out
+        );
     }
 }
 
@@ -48,10 +52,10 @@ fn a_sweep_that_runs_each_seed_twice_notices_it() {
 #[test]
 fn a_plain_sweep_notices_it_with_the_seeds_that_it_runs_twice_anyway() {
     let path = scenario("sweep", TIMED);
-    let ran = with(&["sweep", "--seeds", "0..1000"], &path, "hash-order");
+    let ran = with(&["sweep", "--seeds", "0..1000", "-v"], &path, "hash-order");
     assert_eq!((ran.code, ran.err.as_str()), (6, ""), "{}", ran.out);
     assert!(ran.out.contains("16 seeds run twice"), "{}", ran.out);
-    let between = with(&["sweep", "--seeds", "1..64"], &path, "hash-order");
+    let between = with(&["sweep", "--seeds", "1..64", "-v"], &path, "hash-order");
     assert!(between.code == 0 && !between.out.contains("twice"), "{}", between.out);
 }
 
@@ -92,7 +96,7 @@ fn a_pure_node_is_the_same_twice() {
     let ran = with(&["run", "--seed", "3", "--twice"], &path, "not-at-all");
     assert!(ran.code == 0 && ran.out.contains("both runs are the same"), "{}{}", ran.out, ran.err);
     let sweep = |more: &[&str]| {
-        let ran = with(&[&["sweep", "--seeds", "0..70"], more].concat(), &path, "not-at-all");
+        let ran = with(&[&["sweep", "--seeds", "0..70", "-v"], more].concat(), &path, "not-at-all");
         assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{}", ran.out);
         ran.out
     };

@@ -31,13 +31,13 @@ fn formulas_agree_and_other_formulas_do_not() {
 #[test]
 fn the_gallery_shows_every_experiment_with_its_current_caption() {
     let read = |file: &str| std::fs::read_to_string(format!("{}/{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
-    let (page, index) = (read("docs/charts.md"), read("output/gallery/index.html"));
+    let index = read("output/gallery/index.html");
     for entry in std::fs::read_dir(path("x").parent().unwrap()).unwrap() {
         let name = entry.unwrap().file_name().to_str().unwrap().replace(".json", "");
         let file: serde_json::Value = serde_json::from_str(&read(&format!("scenarios/charts/{name}.json"))).unwrap();
         let [question, about] = ["question", "about"].map(|key| file[key].as_str().unwrap());
         let svg = read(&format!("output/gallery/{name}.svg")).replace("&gt;", ">").replace("&lt;", "<");
-        assert!(page.contains(question) && index.contains(question), "{name} is missing");
+        assert!(index.contains(question), "{name} is missing");
         assert!(
             svg.contains(about) && !svg.contains("NOT ") && !svg.contains("too few"),
             "{name}: run `chart --all --html`"

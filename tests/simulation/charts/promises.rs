@@ -80,7 +80,7 @@ fn exactly_none_of_some_runs_is_told_with_its_bound() {
     // With a higher share, 0 of 20 would be less likely than one tail of a 99.9 % interval.
     assert!(((1.0 - none.most).powi(20) - 0.0005).abs() < 1e-8 && none.runs == 20, "{none:?}");
     let text = charted::text(&one, &splitbrain::experiment::findings(&one, &measured), &bounds, &[]);
-    assert!(text.contains("exactly 0 of 20 runs at each of ") && text.contains("at most 31.62 % (99.9 %"), "{text}");
+    assert!(text.contains("all 20 runs gave 0 at each of ") && text.contains("up to 31.62 % of other runs"), "{text}");
     assert!(text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("it predicts 0"), "{text}");
     let reference = experiment("two-decisions", "0..1", |_| ());
     let text = charted::text(&reference, &findings(&reference), &[], &[]);

@@ -38,7 +38,7 @@ pub mod charted {
     }
 
     convert_struct!(Results = inner::charted::Results {
-        findings, bounds, caveats, controls, vacuous; ; hidden, numbers, answers, set_up, command
+        findings, bounds, caveats, controls, vacuous; ; hidden, summary, numbers, answers, set_up, command
     });
 
     impl Results {
@@ -53,7 +53,7 @@ pub mod charted {
 
         /// Formats the question, the results and the files written.
         pub fn text(&self, experiment: &Experiment, written: &[PathBuf]) -> String {
-            self.to_inner().text(&experiment.to_inner(), written)
+            self.to_inner().text(&experiment.to_inner(), written, true)
         }
 
         /// Formats the same as one line of JSON.

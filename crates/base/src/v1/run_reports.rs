@@ -101,7 +101,7 @@ pub mod sweep {
     /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the
     /// command to repeat it.
     pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String {
-        inner::sweep::text(&entry.to_inner(), &scenario.to_inner(), &report.to_inner())
+        inner::sweep::text(&entry.to_inner(), &scenario.to_inner(), (&report.to_inner(), &Default::default()), true)
     }
 
     /// Formats a table with one line for each scenario.
@@ -139,7 +139,7 @@ pub mod hunt {
             &scenario.to_inner(),
             &all_to_inner(candidates),
             (&hunt.to_inner(), &[]),
-            all,
+            (all, true),
             None,
         )
     }

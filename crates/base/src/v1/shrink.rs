@@ -53,7 +53,7 @@ pub struct Needed {
     pub lines: Vec<(usize, usize)>,
 }
 
-convert_struct!(Needed = inner::Needed { lines; alone; correct });
+convert_struct!(Needed = inner::Needed { lines; alone });
 
 /// Runs a scenario from `seed`. Returns the failure, or `None` if there is none.
 pub fn first_failure(load: &Load, file: &ScenarioFile, seed: u64) -> Option<Failure> {

@@ -101,6 +101,9 @@ pub(crate) struct ChartArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    /// Also show the method, the statistics, and every law and control
+    #[arg(long, short)]
+    pub verbose: bool,
     #[command(flatten)]
     pub spread: Spread,
 }

@@ -63,6 +63,9 @@ pub(crate) struct NinesArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    /// Also show the intervals, the method and the assumptions
+    #[arg(long, short)]
+    pub verbose: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -76,6 +76,9 @@ pub(crate) struct SweepArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    /// Also show the set-up and all counters
+    #[arg(long, short)]
+    pub verbose: bool,
     #[command(flatten)]
     pub spread: Spread,
 }
@@ -123,6 +126,9 @@ pub(crate) struct HuntArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    /// Also show the set-up, what each plan has found, and the failure before it was shrunk
+    #[arg(long, short)]
+    pub verbose: bool,
     #[command(flatten)]
     pub spread: Spread,
 }
@@ -176,6 +182,9 @@ pub(crate) struct ReplayArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    /// Also list the places that the search has reached
+    #[arg(long, short)]
+    pub verbose: bool,
 }
 
 #[derive(Debug, Args)]
@@ -230,6 +239,9 @@ pub(crate) struct ShrinkArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    /// Also show the size before and after, and the parts that the failure needs
+    #[arg(long, short)]
+    pub verbose: bool,
 }
 
 #[derive(Debug, Args)]

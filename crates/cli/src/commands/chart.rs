@@ -14,7 +14,7 @@ use splitbrain_experiment::{
     ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Target, Unmeasured, controls,
     drawn, failed_run, measure, timeline,
 };
-use splitbrain_report::chart::{Files, Gallery, Style, fits_in_caption, of_results, of_run};
+use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
 use splitbrain_report::charted::Results;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::{SeedRange, VerdictKind};
@@ -114,7 +114,11 @@ fn draw_all(
         if args.json {
             print_data(&found.results.json(experiment, &written))?;
         } else {
-            print(&format!("{}{}", if place > 0 { "\n" } else { "" }, found.results.text(experiment, &written)))?;
+            print(&format!(
+                "{}{}",
+                if place > 0 { "\n" } else { "" },
+                found.results.text(experiment, &written, args.verbose)
+            ))?;
         }
         for reason in &found.results.vacuous {
             say(&format!("{}: vacuous: {reason}", experiment.id));
@@ -258,10 +262,7 @@ fn one(
 ) -> Result<Found, Unmeasured> {
     let experiment = &input.experiment;
     let mut results = Results::of(experiment, &measured, controls);
-    results.command = Some(match file_for_caption(input) {
-        Some(name) => format!("{} chart {}", program(), quoted_path(&name)),
-        None => input.command.clone(),
-    });
+    results.command = Some(input.command.clone());
     if experiment.file.chart == ChartKind::Timeline {
         let run = timeline(experiment)?;
         results.show_run(experiment, &run);
@@ -272,16 +273,9 @@ fn one(
     Ok(Found { files: files.map_err(Unmeasured::Failed)?, results })
 }
 
-/// Returns the name of a file for the experiment, if its command is too long for the caption.
-fn file_for_caption(input: &Input) -> Option<String> {
-    (!fits_in_caption(&input.command)).then(|| format!("{}.experiment.json", input.stem))
-}
-
 fn write(input: &Input, folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {
     let path = |extension: &str| folder.join(format!("{}.{extension}", input.stem));
-    let mut parts =
-        vec![(path("svg"), files.svg.as_bytes()), (path("png"), &files.png), (path("csv"), files.csv.as_bytes())];
-    parts.extend(file_for_caption(input).map(|name| (folder.join(name), input.text.as_bytes())));
+    let parts = [(path("svg"), files.svg.as_bytes()), (path("png"), &files.png), (path("csv"), files.csv.as_bytes())];
 
     write_files(&parts.iter().map(|(path, bytes)| NewFile::bytes(path.clone(), bytes)).collect::<Vec<_>>())?;
     Ok(parts.into_iter().map(|(path, _)| path).collect())

@@ -6,7 +6,7 @@ mod labels;
 
 use crate::args::ExplainArgs;
 use crate::shared::advice::advice;
-use crate::shared::article::Article;
+use crate::shared::article::{Article, first_sentence};
 use crate::shared::catalog::Catalog;
 use crate::shared::described;
 use crate::shared::output::{Failure, print, print_json};
@@ -21,6 +21,7 @@ use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_experiment as experiment;
 use splitbrain_registry::{Entry, named, scenario_schema};
 use splitbrain_report::run::program;
+use splitbrain_report::table::left_aligned;
 use splitbrain_scenario::{OTHER_VERBS, plans};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -34,7 +35,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> 
     let mut found: Vec<&Article> = articles.iter().filter(|article| article.name == args.name).collect();
     // A fact such as `Elected` is not the key with the same letters.
     let is_fact = !found.is_empty() && args.name.contains(char::is_uppercase);
-    let of_keys = if is_fact { Vec::new() } else { keys.articles(&args.name) };
+    // Other protocols have a key with the name of one that they contain. `config.raft` asks for those.
+    let is_protocol = catalog.entries.iter().any(|entry| entry.name == args.name);
+    let of_keys = if is_fact || is_protocol { Vec::new() } else { keys.articles(&args.name) };
     if found.is_empty() && of_keys.is_empty() {
         found.extend(articles.iter().filter(|article| plain(&article.name) == plain(&args.name)));
     }
@@ -130,22 +133,24 @@ fn general(term: &'static Term) -> impl Iterator<Item = Article> {
 
 fn protocol(entry: &Entry) -> Article {
     let schema = (entry.config_schema)().unwrap_or_default();
-    let settings: Vec<&str> = schema["properties"].as_object().into_iter().flatten().map(|(key, _)| &**key).collect();
-    let (settings, operations) = match entry.read_script {
-        Some(_) => ("the script's `settings`".to_owned(), "the script's `requests`".to_owned()),
-        None => (settings.join(", "), entry.family.operations.join(", ")),
+    let setting = |(key, schema): (&String, &serde_json::Value)| {
+        let about = first_sentence(&keys::description(schema)).to_owned();
+        vec![format!("  {key}"), keys::default_of(schema).unwrap_or_else(|| "none".to_owned()), about]
     };
+    let settings = Vec::from_iter(schema["properties"].as_object().into_iter().flatten().map(setting));
 
-    Article {
-        name: entry.name.to_owned(),
-        what: format!("a protocol of the family {}", entry.family.name),
-        lines: vec![
-            entry.about.to_owned(),
-            format!("source: {}", entry.source),
-            format!("keys of `config`: {settings}"),
-            format!("operations: {operations}"),
-        ],
+    let mut lines = vec![entry.about.to_owned(), format!("source: {}", entry.source)];
+    if entry.read_script.is_some() {
+        lines.extend(
+            ["operations: the script's `requests`", "keys of `config`: the script's `settings`"].map(String::from),
+        );
+    } else {
+        lines.push(format!("nodes: {} by default", entry.sizes[0]));
+        lines.push(format!("operations: {}", entry.family.operations.join(", ")));
+        lines.extend((!settings.is_empty()).then(|| "keys of `config`, with their defaults:".to_owned()));
+        lines.extend(left_aligned(&settings));
     }
+    Article { name: entry.name.to_owned(), what: format!("a protocol of the family {}", entry.family.name), lines }
 }
 
 fn family(entry: &Entry) -> Vec<Article> {

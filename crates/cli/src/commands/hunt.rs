@@ -51,10 +51,8 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let pool = workers(args.jobs)?;
     let command = command_of(scenario, args, budget);
     doing(command.clone());
-    if !args.json && !session.is_shard() && !session.lacks_seeds() {
-        let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
-        print(&joined([&(command + &shards.unwrap_or_default()), ""]))?;
-    }
+    let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
+    let command = command + &shards.unwrap_or_default();
 
     let mut known = Known::read(args, scenario);
     let (kinds, is_late) = (known.kinds(), &deadline(time));
@@ -93,7 +91,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let may_resume = session.has_folder() && hunted.is_interrupted;
     let stored = coverage.as_ref().filter(|_| !may_resume).map_or(Ok(()), |file| file.add(&mut hunted, seeds));
     hunted.filed = known.settle(&hunted, &opened, Searcher { pool: &pool, quiet });
-    report((&opened, &search), &hunted, args, &pool, quiet)?;
+    report((&opened, &search), (&hunted, &command), args, &pool, quiet)?;
     known.check().and(stored)?;
 
     if interrupt::is_set() {
@@ -207,10 +205,10 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
     hunted.found.iter().map(seen).collect()
 }
 
-/// Prints the report, and shrinks the first new one.
+/// Prints the report, and shrinks the first new failure. `command` repeats the hunt.
 fn report(
     (opened, search): (&Opened, &Search),
-    hunted: &Hunt,
+    (hunted, command): (&Hunt, &str),
     args: &HuntArgs,
     pool: &Workers,
     quiet: bool,
@@ -227,21 +225,22 @@ fn report(
     let found = hunted.found.get(first).filter(|found| may_shrink && found.reason != Reason::nondeterminism());
 
     let mut json = args.json.then(|| text::json(entry, scenario, candidates, (hunted, &examined)));
-    if !args.json {
-        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), args.all, found.map(|_| first)))?;
-    }
-    let lines = text::files(hunted);
+    // The smallest form tells a failure best, unless the user would have to wait minutes for it.
+    let is_told_once = |found: &Found| hunted.found.len() == 1 && !found.drawn.kind().shrinks_by_time;
+    let begins_with_hunt = args.verbose || !found.is_some_and(is_told_once);
+    let mut files = text::files(hunted);
     if args.json {
-        lines.iter().for_each(|line| say(line))
-    } else {
-        print(&joined(lines))?
+        files.drain(..).for_each(|line| say(&line));
+    } else if begins_with_hunt {
+        let (options, shrunk) = ((args.all, args.verbose), found.map(|_| first));
+        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), options, shrunk))?;
+        let repeat =
+            (args.verbose || hunted.found.is_empty()).then(|| ["".to_owned(), format!("repeat     {command}")]);
+        print(&joined(files.drain(..).chain(repeat.into_iter().flatten())))?;
     }
 
     let mut written = Ok(());
     if let Some(found) = found {
-        if !args.json {
-            print(&joined(["", "shrunk", ""]))?;
-        }
         let drawn = found.drawn.scenario();
         let shrunk = pool.install(|| {
             let mut progress = Progress::new(quiet);
@@ -253,8 +252,12 @@ fn report(
                 json["shrunk"] = as_json(drawn, &shrunk);
                 written = args.out.iter().try_for_each(|path| write(drawn, &shrunk, path));
             }
-            None => show(drawn, &shrunk, args.out.as_deref())?,
+            None if begins_with_hunt => {
+                show(drawn, &shrunk, &format!("\n{}", shrunk.sequel(args.verbose)), args.out.as_deref())?
+            }
+            None => show(drawn, &shrunk, &shrunk.text(false), args.out.as_deref())?,
         }
+        print(&joined(files))?;
     }
     // The report must not be lost if the disk is full.
     json.iter().try_for_each(print_json).and(written)

@@ -3,6 +3,7 @@
 mod json;
 
 use crate::args::{ListArgs, Listed};
+use crate::shared::article::first_sentence;
 use crate::shared::catalog::Catalog;
 use crate::shared::described::{claims, described};
 use crate::shared::output::{Failure, print, print_data};
@@ -14,7 +15,7 @@ use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_experiment::general_metrics;
 use splitbrain_registry::{Entry, FamilyInfo};
-use splitbrain_scenario::{Sentence, plans};
+use splitbrain_scenario::{OTHER_VERBS, plans};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::PathBuf;
@@ -76,32 +77,23 @@ pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
     Ok(0)
 }
 
-/// Names the protocols and the faults, and the commands that list the rest.
+/// Says what each protocol and each fault is, and names the commands that list the rest.
 fn overview(entries: &[Entry]) -> Vec<String> {
-    const WIDTH: usize = 78;
-    let wrapped = |names: Vec<&str>| {
-        let mut lines = vec![String::new()];
-        for name in names {
-            if lines.last().is_some_and(|line| line.len() + 2 + name.len() > WIDTH) {
-                lines.push(String::new());
-            }
-            *lines.last_mut().expect("there is a line") += &format!("  {name}");
-        }
-        lines
-    };
-
+    let row = |name: &str, about: &str| format!("  {name:<22} {about}");
     let mut lines = vec!["PROTOCOLS".to_owned()];
-    lines.extend(wrapped(entries.iter().map(|entry| entry.name).collect()));
+    lines.extend(entries.iter().map(|entry| row(entry.name, entry.about)));
     lines.push("FAULTS".to_owned());
-    lines.extend(wrapped(Sentence::verbs()));
+    lines.extend(KINDS.iter().map(|kind| row(kind.word, first_sentence(kind.about))));
+    let others = OTHER_VERBS.iter().filter(|verb| KINDS.iter().all(|kind| kind.word != verb.word));
+    lines.extend(others.map(|verb| row(verb.word, first_sentence(verb.about))));
     lines.push("DETAILS".to_owned());
     let more = [
         ("list scenarios [PROTOCOL]", "ready scenarios and charts"),
         ("list bugs [PROTOCOL]", "planted bugs"),
         ("list checks|facts [PROTOCOL]", "what must hold, and the events of nodes"),
-        ("list protocols|faults|plans", "each with its description"),
+        ("list protocols|faults|plans", "each with its source or its keys"),
         ("list metrics|claims", "what charts measure; tested statements"),
-        ("explain NAME", "one name, key or term"),
+        ("explain NAME", "one name, key or term, with its defaults"),
     ];
     lines.extend(more.map(|(command, about)| format!("  {command:<30} {about}")));
     lines
@@ -145,8 +137,7 @@ fn protocols(entries: &[Entry]) -> Vec<String> {
 fn faults() -> Vec<String> {
     let mut lines = vec!["FAULTS that a scenario can declare, each with its specific keys".to_owned()];
     for KindInfo { word, about, keys } in KINDS {
-        let first = about.trim().split_inclusive(". ").next().unwrap_or_default().trim();
-        lines.push(format!("  {word:<17} {first}"));
+        lines.push(format!("  {word:<17} {}", first_sentence(about)));
         lines.push(format!("  {:<17} {}", "", keys.join(", ")));
     }
     lines.push("KEYS of every fault".to_owned());

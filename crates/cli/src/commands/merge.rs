@@ -55,7 +55,9 @@ fn note_differences(folder: &Folder) {
     }
 
     let with_value = ["--per-seed", "--shrink", "--failures", "--junit", "--out", "-o", "--save", "--name", "--scale"];
-    let output = |words: &[String]| split_off(words, &with_value, &["--json", "--no-shrink", "--html", "--dark"]).1;
+    let output = |words: &[String]| {
+        split_off(words, &with_value, &["--json", "--verbose", "-v", "--no-shrink", "--html", "--dark"]).1
+    };
     let used = output(&folder.campaign.command);
     if let Some(first) = folder.first.as_ref().filter(|_| folder.commands.iter().any(|other| output(other) != used)) {
         let used = if used.is_empty() { "none".to_owned() } else { used.join(" ") };

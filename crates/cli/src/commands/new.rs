@@ -133,7 +133,7 @@ fn write_as(kind: Kind, text: &str, out: Option<&Path>) -> Result<u8, Failure> {
         print_data(text)?;
         return Ok(0);
     };
-    write_new(path, text)?;
+    write_new(path, &if kind == Kind::Scenario { in_format_of(path, text) } else { text.to_owned() })?;
     print(&joined([format!("written to {}", path.display()), String::new(), kind.command(path)]))?;
     Ok(0)
 }
@@ -147,11 +147,18 @@ pub(crate) fn write(entries: &[Entry], text: &str, out: Option<&Path>) -> Result
     let Some(name) = path.to_str() else {
         return Err(Failure::Bad(format!("{}: the name of the file must be UTF-8", path.display())));
     };
-    write_new(path, text)?;
+    write_new(path, &in_format_of(path, text))?;
     let mut lines = vec![format!("written to {}", path.display())];
     lines.extend(write_schema(entries, path)?);
     print(&joined(lines.into_iter().chain([String::new(), format!("{} run {}", program(), quoted_path(name))])))?;
     Ok(0)
+}
+
+/// Converts a scenario to YAML if the name of its file asks for that. JSON is valid YAML too.
+fn in_format_of(path: &Path, json: &str) -> String {
+    let is_yaml = path.extension().is_some_and(|it| it.eq_ignore_ascii_case("yaml") || it.eq_ignore_ascii_case("yml"));
+    let yaml = || splitbrain_report::scenario::yaml(&splitbrain_scenario::json_of(json).ok()?);
+    is_yaml.then(yaml).flatten().unwrap_or_else(|| json.to_owned())
 }
 
 /// The name of the JSON Schema that a new scenario refers to, in the same folder.

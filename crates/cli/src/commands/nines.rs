@@ -50,7 +50,7 @@ pub(crate) fn run(catalog: &Catalog, args: &NinesArgs, quiet: bool) -> Result<u8
     if args.json {
         print_json(&json(&layouts, &written))?
     } else {
-        print(&text(&layouts, &written))?
+        print(&text(&layouts, &written, args.verbose))?
     }
 
     let is_sound = |Layout { nines, .. }: &Layout| nines.is_precise && nines.rows.iter().all(|row| row.is_steady);

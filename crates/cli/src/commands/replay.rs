@@ -23,6 +23,7 @@ use splitbrain_registry::find;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::{count, number};
+use splitbrain_report::vocabulary::Vocabulary;
 use splitbrain_scenario::{Finished, Scenario, VerdictKind, json_of};
 use splitbrain_search::hunt::FailureKind;
 use splitbrain_search::replay::Surroundings;
@@ -56,6 +57,8 @@ struct Replayed {
     digest: String,
     /// What a hunt has done, as labelled lines and as JSON.
     evidence: (Vec<String>, Value),
+    /// The places that it has reached, as labelled lines.
+    places: Vec<String>,
     /// The deprecated key `chance_of_miss`, in millionths. Servers have none.
     chance: Option<u32>,
     /// The value of `--search` that would decide.
@@ -64,6 +67,8 @@ struct Replayed {
     repeat: Option<String>,
     /// Why a user has accepted the failure.
     accepted: Option<String>,
+    /// The words of its protocol, for the details.
+    vocabulary: Option<Vocabulary>,
 }
 
 impl Replayed {
@@ -73,15 +78,21 @@ impl Replayed {
             state: "cannot tell",
             check,
             details: String::new(),
+            vocabulary: None,
             runs: 1,
             differences: Vec::new(),
             digest: run.summary.digest.clone(),
             evidence: Default::default(),
+            places: Vec::new(),
             chance: None,
             budget: None,
             repeat: None,
             accepted: None,
         }
+    }
+
+    fn in_words_of(self, opened: &Opened) -> Replayed {
+        Replayed { vocabulary: Some(Vocabulary::of(&opened.ready.harness())), ..self }
     }
 
     /// Returns the answer as far as the exit code is concerned.
@@ -103,17 +114,24 @@ impl Replayed {
         }
     }
 
-    fn lines(&self, path: &Path) -> Vec<String> {
-        let Replayed { state, details, .. } = self;
-        let is_own = self.answer == Answer::StillFails && *state != "fails differently";
-        let is_violated = is_own && self.check.as_deref() != Some("stalled");
-        let verb = if is_violated { " was violated" } else { "" };
-        let check = self.check.as_ref().map_or(String::new(), |check| format!(": {check}{verb}"));
-        let is_fixed = self.answer == Answer::Fixed && self.check.is_some();
-        let fixed = if is_fixed { "fixed, " } else { "" };
+    fn lines(&self, path: &Path, verbose: bool) -> Vec<String> {
+        let (Replayed { state, details, .. }, path) = (self, path.display());
+        let sentence = match (self.answer, self.check.as_deref()) {
+            (Answer::Fixed, Some(check)) => format!("{path} is fixed: {check} {state}"),
+            (Answer::CannotTell, _) => format!("We cannot tell whether {path} is fixed"),
+            (Answer::StillFails, Some(check)) if *state == "fails differently" => {
+                format!("{path} {state} than with {check}")
+            }
+            (Answer::StillFails, Some("stalled")) => format!("{path} {state}: it has stalled"),
+            (Answer::StillFails, Some(check)) => format!("{path} {state}: {check} was violated"),
+            (_, None) => format!("{path}: {state}"),
+        };
 
-        let mut lines = vec![format!("{}: {fixed}{state}{check} ({details})", path.display())];
-        lines.extend(self.evidence.0.iter().map(|line| format!("  {line}")));
+        let mut lines = vec![format!("{sentence}.")];
+        let details = self.vocabulary.as_ref().map_or_else(|| details.clone(), |words| words.spell(details));
+        lines.extend((!details.is_empty()).then(|| format!("  details  {details}")));
+        let places = self.places.iter().filter(|_| verbose);
+        lines.extend(self.evidence.0.iter().chain(places).map(|line| format!("  {line}")));
         lines.extend(self.accepted.iter().map(|reason| format!("  accepted {reason}")));
         lines.extend(self.repeat.iter().map(|command| format!("  repeat   {command}")));
         lines
@@ -164,7 +182,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u
         };
         worst = worst.max(replayed.weight());
         let name = if link.is_some() { Path::new(link::ORIGIN) } else { &path };
-        if args.json { results.push(replayed.json(name)) } else { print(&joined(replayed.lines(name)))? }
+        if args.json { results.push(replayed.json(name)) } else { print(&joined(replayed.lines(name, args.verbose)))? }
     }
     if args.json {
         print_json(&results.into())?;
@@ -193,6 +211,8 @@ fn failures_in(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer, Vec<Value>), Failure> {
     let mut child = Command::new(std::env::current_exe().unwrap_or_default());
     child.arg("replay").args(args.json.then_some("--json")).args(args.update.then_some("--update"));
+    child.args(args.verbose.then_some("--verbose"));
+    child.args(args.verbose.then_some("--verbose"));
     child.args(quiet.then_some("--quiet")).args(args.jobs.map(|jobs| format!("--jobs={jobs}")));
     child.args(args.accept.as_ref().map(|reason| format!("--accept={reason}")));
     child.args(args.search.map(|seeds| format!("--search={seeds}"))).arg("--").arg(path).stderr(Stdio::inherit());
@@ -216,7 +236,7 @@ fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer
 pub(crate) fn replay_all(catalog: &Catalog, folder: &Path, is_data: bool, searcher: Searcher) -> Result<(), Failure> {
     let mut lines = Vec::new();
     for path in in_folder(folder).unwrap_or_default() {
-        lines.extend(replay(catalog, &path, &text_of(&path)?, &ReplayArgs::default(), searcher)?.lines(&path));
+        lines.extend(replay(catalog, &path, &text_of(&path)?, &ReplayArgs::default(), searcher)?.lines(&path, false));
     }
     match is_data {
         true => lines.iter().for_each(|line| say(line)),
@@ -236,7 +256,7 @@ fn replay_link(catalog: &Catalog, link: &str, args: &ReplayArgs, searcher: Searc
     }
     let linked = link::read(catalog.entries, link)?;
     let opened = open(catalog, Scenario::parse_with_recovery(&linked.scenario, link, &[])?)?;
-    scenarios::replay_scenario(&opened, args.search, linked.doubt, searcher)
+    Ok(scenarios::replay_scenario(&opened, args.search, linked.doubt, searcher)?.in_words_of(&opened))
 }
 
 fn replay(
@@ -280,7 +300,7 @@ fn replay_as(
         if let Some(open) = edited.and_then(|script| scenarios::after_edit(&opened, script)) {
             return Ok(open);
         }
-        return scenarios::replay_scenario(&opened, args.search, None, searcher);
+        return Ok(scenarios::replay_scenario(&opened, args.search, None, searcher)?.in_words_of(&opened));
     }
 
     let recorded: FailureFile = json_of(text)
@@ -372,7 +392,8 @@ fn replay_failure(
 
     let around = Surroundings { entry: opened.entry, known };
     let recorded = Recorded { evidence: &file.evidence, place, kind: kind_of(file) };
-    let mut replayed = judge(searcher, &stored(file, &*opened.ready), around, &finished, seeds, Some(recorded));
+    let mut replayed =
+        judge(searcher, &stored(file, &*opened.ready), around, &finished, seeds, Some(recorded)).in_words_of(opened);
     replayed.accepted.clone_from(&file.accepted);
     if replayed.state == "still fails" && file.fixed.is_some() {
         replayed.state = "fails again";

@@ -18,7 +18,6 @@ use crate::shared::write::{NewFile, write_files};
 use losses::count_losses;
 use reasons::add_reasons;
 use splitbrain_core::node::{Harness, NodeId};
-use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
@@ -44,16 +43,11 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
     let several = seeds.count() > 1;
     let twice = if args.twice { " --twice" } else { "" };
-    let (mut begun, mut latest) = (Ok(()), seeds.first);
+    let mut latest = seeds.first;
     let mut progress = Progress::new(quiet || !several);
     let begins = |seed| {
         progress.count(&scenario.id, seed - seeds.first, seeds.count().try_into().unwrap_or(u64::MAX), "seeds");
-        let command = text::command_with("run", scenario, seed, twice);
-        // Print the command first, so that the user can repeat it even after an internal error.
-        if !args.json && !several && begun.is_ok() {
-            begun = print(&joined([&command, ""]));
-        }
-        doing(command);
+        doing(text::command_with("run", scenario, seed, twice));
         latest = seed;
     };
     // Only the last of several seeds needs its story.
@@ -62,7 +56,6 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
     progress.clear();
-    begun?;
 
     // Use standard error, because standard output may contain only JSON.
     let interrupted =
@@ -86,9 +79,6 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     }
     // The rest takes little time. But writing a file may block, so from here on an interrupt ends the program.
     drop(listening);
-    if several && !args.json {
-        print(&joined([&text::command_with("run", &scenario, seed, twice), ""]))?;
-    }
     show_lines(&finished, &args.show);
     // Print the report before writing files. It must not be lost if the disk is full.
     let shown = several.then_some((seeds, latest));

@@ -4,12 +4,11 @@ use crate::args::ShrinkArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::doing::doing;
 use crate::shared::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
-use crate::shared::output::{Failure, print, print_json, print_report};
+use crate::shared::output::{Failure, print_json};
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{as_json, show, shrink, write};
 use crate::shared::workers::workers;
-use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::command;
 use splitbrain_report::smallest::Failing;
@@ -23,11 +22,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
     let Opened { entry, scenario, .. } = opened.drawn(seed);
 
-    let command = command("shrink", &scenario, seed);
-    doing(command.clone());
-    if !args.json {
-        print(&joined([&command, ""]))?;
-    }
+    doing(command("shrink", &scenario, seed));
     let shrunk = pool.install(|| Some(shrink(Failing::of(entry, &scenario, seed)?, !args.no_schedule, quiet)));
     drop(listening);
     let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
@@ -37,8 +32,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
         print_json(&as_json(&scenario, &shrunk))?;
         args.out.iter().try_for_each(|path| write(&scenario, &shrunk, path))?;
     } else {
-        print_report(&joined([format!("{}: {}", scenario.id, scenario.file.about), String::new()]))?;
-        show(&scenario, &shrunk, args.out.as_deref())?;
+        show(&scenario, &shrunk, &shrunk.text(args.verbose), args.out.as_deref())?;
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
 }

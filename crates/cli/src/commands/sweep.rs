@@ -20,6 +20,7 @@ use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::smallest::Failing;
+use splitbrain_report::vocabulary::Vocabulary;
 use splitbrain_report::{compare, json::ENGINE, junit, measured, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
@@ -80,7 +81,7 @@ fn report_all(
             return session.report_missing(None);
         }
         crate::shared::scripts::warn_of_slips(&*swept.opened.ready, swept.seeds(args).first);
-        worst = worse(worst, print_one(swept, args, &report, compared.as_ref())?);
+        worst = worse(worst, print_one((swept, all.len() > 1), args, &report, compared.as_ref())?);
         after(&swept.opened, &report, files, args, quiet)?;
         reports.push((swept.name(), report));
         if interrupt::is_set() || reader_has_gone() {
@@ -245,7 +246,7 @@ fn one(
 
 /// Prints the report on one scenario. Returns the verdict, which includes the runs without faults.
 fn print_one(
-    swept: &Swept,
+    (swept, is_one_of_several): (&Swept, bool),
     args: &SweepArgs,
     report: &SweepReport,
     compared: Option<&SweepReport>,
@@ -264,7 +265,9 @@ fn print_one(
         print_data(&format!("{line}\n"))?;
     } else if args.per_seed.is_none() && (args.vary.is_empty() || report.verdict != VerdictKind::Pass) {
         let gap = if swept.place == 0 { "" } else { "\n" };
-        print_report(&format!("{gap}{}", text::text(entry, scenario, report)))?;
+        let name = if is_one_of_several { format!("{}\n", swept.name()) } else { String::new() };
+        let vocabulary = Vocabulary::of(&swept.opened.ready.harness());
+        print_report(&format!("{gap}{name}{}", text::text(entry, scenario, (report, &vocabulary), args.verbose)))?;
         if let Some(without) = compared {
             print(&format!("\n{}", compare::of_sweeps(&report.operations, &without.operations)))?;
         }
@@ -298,7 +301,7 @@ fn after(
         // A seed can also fail because nothing happened, which leaves nothing to shrink.
         if let Some(shrunk) = pool.install(|| Some(shrink(Failing::of(opened.entry, scenario, seed)?, true, quiet))) {
             print(&joined([String::new(), format!("shrunk from seed {seed}"), String::new()]))?;
-            show(scenario, &shrunk, None)?;
+            show(scenario, &shrunk, &shrunk.text(args.verbose), None)?;
         }
     }
     Ok(())

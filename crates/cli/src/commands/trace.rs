@@ -17,15 +17,15 @@ use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::export::{mermaid, perfetto, shiviz};
 use splitbrain_report::lost_bytes::{Destruction, destructions};
-use splitbrain_report::run::{command, conclusions};
+use splitbrain_report::run::{command, conclusions, failure};
 use splitbrain_report::selection::Selection;
-use splitbrain_report::shrunk::aliases;
-use splitbrain_report::told::Teller;
-use splitbrain_report::why::{BUDGET, Why, abridged};
-use splitbrain_report::{story, table::count, table::number, trace};
+use splitbrain_report::shrunk::{aliases, other_names};
+use splitbrain_report::steps::Steps;
+use splitbrain_report::vocabulary::Vocabulary;
+use splitbrain_report::why::{BUDGET, Explanation, abridged};
+use splitbrain_report::{table::count, table::number, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
 
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
@@ -64,7 +64,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         _ => Vec::new(),
     };
     let shown = match &why {
-        Some(Why { explanation, .. }) => {
+        Some(explanation) => {
             let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
             Shown {
                 lines: selection.among(recording, explanation.lines(recording)),
@@ -81,7 +81,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !wants_lines) {
         // The steps of a server say little without its system calls.
         Some(_) if places => formatted(format, &shown.shortened(recording), run, &ready.harness())?,
-        Some(why) => in_words(&Teller::of(recording, why.correction.as_ref()), &shown, (entry, &*ready), &finished),
+        Some(_) => in_words(&*ready, (seed, &finished), &shown),
         None => formatted(format, &shown, run, &ready.harness())?,
     };
     match &args.out {
@@ -140,9 +140,9 @@ impl Shown<'_> {
     }
 }
 
-fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Why> {
+fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Explanation> {
     let (_listening, mut progress) = (listen(), Progress::new(quiet));
-    let why = Why::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
+    let why = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
         progress.say(&format!("finding the steps that the violation needs: {} left", number(steps as u64)));
     });
     progress.clear();
@@ -150,16 +150,26 @@ fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) ->
 }
 
 /// Tells the steps of a failure on two screens at most.
-fn in_words(teller: &Teller, shown: &Shown, (entry, ready): (&Entry, &dyn Runnable), finished: &Finished) -> String {
-    let told = |lines: &[&Line], most| story::text(teller, lines, ready.scenario().file.nodes, entry.bugs, most);
+fn in_words(ready: &dyn Runnable, (seed, finished): (u64, &Finished), shown: &Shown) -> String {
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let steps_of = |lines: &[&Line]| {
+        let firsts = lines.iter().filter(|line| trace::begins_step(&line.what));
+        Vec::from_iter(firsts.filter_map(|line| recording.lines.element_offset(line)))
+    };
+    let selected =
+        Explanation { steps: steps_of(&shown.lines), cycle: shown.cycle.as_ref().map(|(_, it)| steps_of(it)) };
+    let mut steps = Steps::of_failure(ready, seed, finished, &selected);
+    // Only the numbers of the trace tell where a step of a long run is.
+    if ready.scenario().file.schedule.is_none() {
+        steps.number_as_in(recording);
+    }
 
-    let cycle = shown.cycle.iter().map(|(heading, lines)| [vec![(*heading).to_owned()], told(lines, LINES_MAX / 3)]);
-    let cycle: Vec<String> = cycle.flatten().flatten().collect();
-    let mut lines = told(&shown.lines, LINES_MAX.saturating_sub(cycle.len()));
-    lines.extend(cycle);
-    lines.extend(aliases(&ready.harness()));
+    let (answer, reasons) = failure(finished, &Vocabulary::of(&ready.harness()));
+    let mut lines =
+        [vec![steps.renumbered(&answer, recording)], reasons, vec![String::new()], steps.text(LINES_MAX)].concat();
+    lines.extend(other_names(&ready.harness()));
     lines.push("--verbose shows all lines of these steps".to_owned());
-    joined(lines.into_iter().chain(conclusions(&finished.verdict)))
+    joined(lines)
 }
 
 /// Returns a recorded run in a format, with its control characters escaped.

@@ -10,7 +10,7 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{NewFile, write_files};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::page::{self, RunWriter};
 use splitbrain_report::run::{command, quoted_path};
@@ -28,14 +28,14 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
     let first = opened.drawn(seed);
     let scenario = &first.scenario;
-    let command = command("view", scenario, seed);
-    doing(command.clone());
+    doing(command("view", scenario, seed));
     let (finished, writer) = match args.diff {
         Some(_) => (first.ready.run(seed, true), RunWriter::default()),
         None => run_and_pack(&*first.ready, seed),
     };
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = vec![for_page(&first, seed, &finished, writer)?];
+    let (run, failure) = for_page(&first, seed, &finished, writer)?;
+    let mut shown = vec![run];
     let mut divergence = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
@@ -45,13 +45,11 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
         divergence = Some(found);
-        shown.push(for_page(&second, seed, &other, RunWriter::default())?);
+        shown.push(for_page(&second, seed, &other, RunWriter::default())?.0);
     }
     drop(listening);
 
     // The recording is much larger than the page, so only one of them is in memory at a time.
-    let violation = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. }));
-    let violated_in = violation.map(|line| line.step);
     drop(finished.recording);
     let page = page::with_runs(&shown, divergence.as_ref().map(|divergence| divergence.entry - 1));
 
@@ -61,11 +59,11 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
     let path = path.display().to_string();
     let steps = number(finished.summary.last_step());
-    let mut lines = vec![command, String::new(), format!("written    {}: {steps} steps", quoted_path(&path))];
+    let mut lines = vec![format!("written    {}: {steps} steps", quoted_path(&path))];
     if let Some(divergence) = &divergence {
         lines.push(format!("difference from step {} on, where the page opens", number(divergence.step())));
-    } else if let Some(step) = violated_in {
-        lines.push(format!("violation  in step {step}, where the page opens"));
+    } else if let Some(headline) = failure {
+        lines.push(format!("failure    the page opens with its steps: {headline}"));
     }
     if let Ending::Unplayable(line) = &finished.summary.ending {
         lines.push(format!("unplayable the page ends before {line}"));
@@ -100,10 +98,17 @@ fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
     (ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) }), RunWriter::default())
 }
 
-fn for_page(opened: &Opened, seed: u64, finished: &Finished, writer: RunWriter) -> Result<String, Failure> {
+/// Returns the packed run, and the headline of its failure.
+fn for_page(
+    opened: &Opened,
+    seed: u64,
+    finished: &Finished,
+    writer: RunWriter,
+) -> Result<(String, Option<String>), Failure> {
     let ready = &*opened.ready;
-    let mut header = page::explanation(ready, seed, finished, opened.entry.bugs);
+    let mut header = page::explanation(ready, seed, finished, Some(opened.entry));
     header["run"] = page::heading(ready, seed, finished);
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    writer.finish(&header, recording).map_err(|error| Failure::Internal(error.to_string()))
+    let packed = writer.finish(&header, recording).map_err(|error| Failure::Internal(error.to_string()))?;
+    Ok((packed, header["failure"]["headline"].as_str().map(str::to_owned)))
 }

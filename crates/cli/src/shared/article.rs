@@ -6,3 +6,7 @@ pub(crate) struct Article {
     pub what: String,
     pub lines: Vec<String>,
 }
+
+pub(crate) fn first_sentence(text: &str) -> &str {
+    text.trim().split_inclusive(". ").next().unwrap_or_default().trim()
+}

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 
 /// The options that change where and how quickly a file is written, but not its content.
 const WITH_VALUE: &[&str] = &["--out", "-o", "--failures", "--coverage", "--jobs", "-j", "-qj"];
-const FLAGS: &[&str] = &["--quiet", "-q", "--json", "--allow-known"];
+const FLAGS: &[&str] = &["--quiet", "-q", "--verbose", "-v", "--json", "--allow-known"];
 
 struct Maker {
     version: &'static str,

@@ -19,9 +19,9 @@ pub(crate) fn shrink(failing: Failing, by_steps: bool, quiet: bool) -> Shrunk {
     failing.shrink(by_steps, &mut |line| progress.say(line))
 }
 
-/// Prints a shrunk run, writes it to a file, and prints the commands for that file.
-pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> Result<(), Failure> {
-    print_report(&shrunk.text())?;
+/// Prints the report on a shrunk run, writes the run to a file, and prints the commands for that file.
+pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, report: &str, out: Option<&Path>) -> Result<(), Failure> {
+    print_report(&format!("{report}\n"))?;
 
     let usual = usual_path(scenario, shrunk);
     let path = out.unwrap_or(&usual);

@@ -168,7 +168,11 @@ pub fn verdict(finding: &Finding) -> String {
 
 /// Laws with the same name and verdict, one for each series, share an entry in a neutral colour.
 pub fn add_to_legend(legend: &mut Vec<Entry>, finding: &Finding, stroke: Stroke, colour: Colour) {
-    let name = format!("{} ({})", finding.law, verdict(finding));
+    let name = match finding.expectation {
+        // Nobody has claimed that it holds.
+        Expectation::Reference => finding.law.clone(),
+        _ => format!("{} ({})", finding.law, verdict(finding)),
+    };
     match legend.iter_mut().find(|entry| entry.name == name) {
         Some(entry) if entry.colour != colour => entry.colour = LAW,
         Some(_) => {}

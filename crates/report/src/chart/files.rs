@@ -1,13 +1,13 @@
 //! Creates the files of a chart.
 
-use crate::chart::picture::{Picture, Texts};
+use crate::chart::picture::{Entry, LAW, Look, Picture, Texts};
 use crate::chart::{bars, canvas::Style, compose, csv, distribution, heat, paint, timeline};
-use crate::charted::dot::{Plot, plots};
+use crate::charted::dot::{Plot, Shown, plots};
 use crate::charted::timeline::Timeline;
 use crate::charted::{Results, caption, target};
 use crate::json::ENGINE;
 use splitbrain_core::spec::escape;
-use splitbrain_experiment::{ChartKind, Drawn, Expectation, Experiment, Measured};
+use splitbrain_experiment::{ChartKind, Drawn, Expectation, Experiment, Measured, Unit};
 use splitbrain_scenario::Finished;
 
 /// The files of a chart.
@@ -41,7 +41,14 @@ pub fn of_results(
         picture.panels.extend(next.panels);
     }
 
-    let mut subtitles = std::mem::take(&mut picture.texts.subtitles);
+    picture.explain_marks("99.9 %");
+    picture.legend.extend(unseen(&plots));
+
+    let mut subtitles = vec![caption::subtitle(experiment)];
+    subtitles.append(&mut picture.texts.subtitles);
+    if plots.iter().any(|plot| plot.has_wide_intervals()) {
+        subtitles.push("Brackets hold the 99.9 % confidence interval, if it is wide.".to_owned());
+    }
     subtitles.extend(target::answers(&plots[0]).into_iter().map(|answer| answer.sentence));
     let is_distribution = matches!(experiment.file.chart, ChartKind::Cumulative | ChartKind::Histogram);
     if is_distribution {
@@ -49,7 +56,7 @@ pub fn of_results(
         let tested = results.findings.iter().filter(|finding| finding.expectation != Expectation::Reference);
         subtitles.extend(tested.map(|finding| format!("{} ({})", finding.law, compose::verdict(finding))));
     }
-    picture.texts = Texts { subtitles, ..texts(experiment, &plots, results) };
+    picture.texts = Texts { subtitles, ..texts(experiment, results) };
     painted(&picture, if is_distribution { csv::of_samples(&plots[0]) } else { csv::of_plots(&plots) }, style)
 }
 
@@ -62,18 +69,22 @@ fn picture_of(plot: &Plot<'_>) -> Picture {
     }
 }
 
-fn texts(experiment: &Experiment, plots: &[Plot<'_>], results: &Results) -> Texts {
-    let mut caption = caption::phrases(experiment, plots);
-    // The version joins the last phrase, so that it never takes a line of its own.
-    if let Some(last) = caption.last_mut() {
-        last.push_str(&format!(" · {ENGINE}"));
-    }
+/// Runs that all give 0 have no interval, but they do not show that nothing else can happen.
+fn unseen(plots: &[Plot<'_>]) -> Option<Entry> {
+    let counts_events = |plot: &&Plot| plot.experiment.file.metric.unit() != Unit::Time;
+    let is_unseen = |shown: &Shown| shown.is_unanimous && shown.dot.is_some_and(|dot| dot.value == 0.0);
+    let plot = plots.iter().filter(counts_events).find(|plot| plot.shown.iter().any(is_unseen))?;
+    let name = format!("0 means: none in {} runs", plot.experiment.file.seeds.count());
+    Some(Entry { name, colour: LAW, sample: Look::Blank })
+}
+
+fn texts(experiment: &Experiment, results: &Results) -> Texts {
+    let origin = [("command", results.command(experiment)), ("version", ENGINE.to_owned())];
+    let details = results.details(experiment).into_iter().chain(origin);
     Texts {
-        subtitles: Vec::new(),
+        subtitles: vec![caption::subtitle(experiment)],
         warnings: results.warnings().iter().map(|warning| format!("Warning: {warning}")).collect(),
-        caption,
-        command: results.command(experiment),
-        details: results.details(experiment).into_iter().map(|(heading, text)| format!("{heading}: {text}")).collect(),
+        details: details.map(|(heading, text)| format!("{heading}: {text}")).collect(),
     }
 }
 
@@ -84,7 +95,7 @@ fn texts(experiment: &Experiment, plots: &[Plot<'_>], results: &Results) -> Text
 pub fn of_run(experiment: &Experiment, run: &Finished, results: &Results, style: Style) -> Result<Files, String> {
     let timeline = Timeline::of(experiment, run);
     let picture =
-        Picture { texts: texts(experiment, &[], results), ..timeline::timeline(&experiment.file.question, &timeline) };
+        Picture { texts: texts(experiment, results), ..timeline::timeline(&experiment.file.question, &timeline) };
     painted(&picture, csv::of_timeline(&timeline), style)
 }
 

@@ -1,7 +1,7 @@
-//! Breaks the texts of a picture into lines, and decides which fit.
+//! Breaks the texts of a picture into lines.
 
 use crate::chart::canvas::{Font, width_of, wrapped};
-use crate::chart::picture::{Entry, Look, Picture, Texts};
+use crate::chart::picture::{Entry, Look, Picture};
 use plotters::style::FontStyle;
 
 pub const WIDTH: i32 = 960;
@@ -30,10 +30,6 @@ const GRID_ROW: i32 = 260;
 const TITLE_LINES_MAX: usize = 3;
 const SUBTITLE_LINES_MAX: usize = 8;
 const WARNING_LINES_MAX: usize = 4;
-/// The lines of the caption, including those of the command.
-const CAPTION_LINES_MAX: usize = 3;
-const COMMAND_LINES_MAX: usize = 2;
-const SEPARATOR: &str = " · ";
 
 /// The texts of a picture, broken into lines. The picture grows with them, so they never squeeze the plots.
 pub struct Layout<'p> {
@@ -41,11 +37,9 @@ pub struct Layout<'p> {
     pub subtitles: Vec<String>,
     pub legend: Vec<Vec<&'p Entry>>,
     pub warnings: Vec<String>,
-    pub caption: Vec<String>,
-    /// The upper and lower ends of the plots, the upper end of the caption, and the lower end of the picture.
+    /// The upper and lower ends of the plots, and the lower end of the picture.
     pub top: i32,
     pub bottom: i32,
-    pub caption_top: i32,
     pub height: i32,
 }
 
@@ -54,14 +48,12 @@ impl<'p> Layout<'p> {
         let title = shortened(wrapped(&picture.title, TITLE, ROOM), TITLE_LINES_MAX, TITLE, ROOM);
         let subtitles = paragraphs(&picture.texts.subtitles, LABEL, ROOM, SUBTITLE_LINES_MAX);
         let warnings = paragraphs(&picture.texts.warnings, CAPTION, ROOM - 2 * PADDING, WARNING_LINES_MAX);
-        let (legend, caption) = (legend(&picture.legend), caption(&picture.texts));
+        let legend = legend(&picture.legend);
 
         let top = MARGIN + title.len() as i32 * TITLE_LINE + (subtitles.len() + legend.len()) as i32 * LEGEND_LINE;
         let bottom = top + height_of_plots(picture);
         let box_height = if warnings.is_empty() { 0 } else { warnings.len() as i32 * CAPTION_LINE + 2 * PADDING };
-        let caption_top = bottom + PADDING + box_height;
-        let height = caption_top + caption.len() as i32 * CAPTION_LINE + PADDING;
-        Layout { title, subtitles, legend, warnings, caption, top, bottom, caption_top, height }
+        Layout { title, subtitles, legend, warnings, top, bottom, height: bottom + box_height + PADDING }
     }
 }
 
@@ -70,7 +62,8 @@ pub fn width_of_sample(entry: &Entry) -> i32 {
     match entry.sample {
         Look::Line(..) => 46,
         Look::Field(_) => 34,
-        Look::Dot => 16,
+        Look::Dot | Look::Whisker | Look::AtLeast => 16,
+        Look::Blank => 0,
     }
 }
 
@@ -130,42 +123,4 @@ fn shortened(mut lines: Vec<String>, lines_max: usize, font: Font, room: i32) ->
         }
     }
     lines
-}
-
-/// Returns whether a caption can show the whole of a command.
-pub fn fits_in_caption(command: &str) -> bool {
-    // The set-up needs the other two lines.
-    width_of(command, CAPTION) <= ROOM
-}
-
-/// Returns the lines of the caption: the phrases that fit, and the command.
-fn caption(texts: &Texts) -> Vec<String> {
-    let command = shortened(wrapped(&texts.command, CAPTION, ROOM), COMMAND_LINES_MAX, CAPTION, ROOM);
-    let mut lines = vec![String::new(); CAPTION_LINES_MAX - command.len()];
-    for phrase in &texts.caption {
-        let longer = |line: &str| if line.is_empty() { phrase.clone() } else { format!("{line}{SEPARATOR}{phrase}") };
-        if let Some(row) = (0..lines.len()).find(|row| width_of(&longer(&lines[*row]), CAPTION) <= ROOM) {
-            lines[row] = longer(&lines[row]);
-        }
-    }
-    lines.retain(|line| !line.is_empty());
-    [lines, command].concat()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_caption_has_three_lines_and_keeps_its_first_phrase_and_its_command() {
-        let load = "1,000 requests a second, deadline 500 ms, measured from 200 ms to 100 s, only read requests";
-        let phrases = [vec![load.to_owned()], vec!["a further phrase".to_owned(); 40]].concat();
-        for options in [1, 12, 100] {
-            let command = format!("splitbrain chart{}", " --set nodes=5".repeat(options));
-            let lines = caption(&Texts { caption: phrases.clone(), command: command.clone(), ..Texts::default() });
-            assert!(lines.len() == 3 && lines[0].starts_with(load), "{lines:?}");
-            assert!(lines.iter().all(|line| width_of(line, CAPTION) <= ROOM), "{lines:?}");
-            assert_eq!([fits_in_caption(&command), lines.join(" ").ends_with(&command)], [options == 1, options < 100]);
-        }
-    }
 }

@@ -25,6 +25,5 @@ mod timeline;
 pub use canvas::Style;
 pub use files::{Files, of_results, of_run};
 pub use gallery::Gallery;
-pub use layout::fits_in_caption;
 pub use nines::of_layouts;
 pub use profile::profile_files;

@@ -4,12 +4,14 @@ use crate::chart::bars::{AXIS_LENGTH, fitted};
 use crate::chart::canvas::Style;
 use crate::chart::files::{Files, painted};
 use crate::chart::picture::{
-    Colour, Entry, FAINT, LAW, Layer, Look, PALETTE, Panel, Picture, Placement, Ruler, Stroke, Texts,
+    Colour, Entry, FAINT, LAW, Layer, Look, PALETTE, PLAIN, Panel, Picture, Placement, Ruler, Stroke, Texts,
 };
 use crate::chart::scale::{linear, percent, short, whole};
+use crate::charted::caption::{clusters, deadlines, transport_of};
 use crate::nines::amounts::{chance, downtime, nines};
 use crate::nines::{Layout, csv};
 use splitbrain_core::node::SortedSet;
+use splitbrain_engine::config::Transport;
 use splitbrain_nines::{Durability, Interval};
 
 /// Half the width of a layout's bars. Layouts are 1 apart.
@@ -42,13 +44,11 @@ pub fn of_layouts(layouts: &[Layout], title: Option<&str>, command: &str, style:
         Vec::from_iter(layout.warnings().iter().map(|why| format!("Warning: {}: {why}", layout.name)))
     };
     let warnings = layouts.iter().flat_map(named).collect();
-    picture.texts = Texts {
-        subtitles: Vec::from_iter(data_loss(layouts)),
-        warnings,
-        caption: caption(layouts),
-        command: command.to_owned(),
-        ..Texts::default()
-    };
+    picture.explain_marks("95 %");
+    let subtitles = [subtitle(layouts)].into_iter().chain(data_loss(layouts)).collect();
+    let loads = SortedSet::from_iter(layouts.iter().map(Layout::load));
+    let details = loads.into_iter().chain(["latency without failures".to_owned(), format!("command: {command}")]);
+    picture.texts = Texts { subtitles, warnings, details: details.collect() };
     painted(&picture, csv(layouts), style)
 }
 
@@ -60,9 +60,9 @@ fn data_loss(layouts: &[Layout]) -> Option<String> {
     (!found.is_empty()).then(|| format!("Data loss in a year: {}", found.join("; ")))
 }
 
-fn caption(layouts: &[Layout]) -> Vec<String> {
-    let loads: SortedSet<String> = layouts.iter().map(Layout::load).collect();
-    let mut phrases = vec![if loads.len() == 1 { layouts[0].load() } else { "the open load varies".to_owned() }];
+fn subtitle(layouts: &[Layout]) -> String {
+    let files = || layouts.iter().map(|layout| &layout.cluster.scenario.file);
+    let mut phrases = vec![clusters(files().map(|file| (file.protocol.as_str(), file.nodes)))];
 
     let rates: SortedSet<(&str, String)> =
         layouts.iter().flat_map(Layout::rates).map(|(_, noun, times)| (noun, times)).collect();
@@ -71,14 +71,9 @@ fn caption(layouts: &[Layout]) -> Vec<String> {
         phrases.push(format!("{noun}s down {}", if alike.len() == 1 { times } else { "at different rates" }));
     }
 
-    let protocols: SortedSet<&str> =
-        layouts.iter().map(|layout| layout.cluster.scenario.file.protocol.as_str()).collect();
-    phrases.extend([
-        Vec::from_iter(protocols).join(", "),
-        "95 % intervals".to_owned(),
-        "latency without failures".to_owned(),
-    ]);
-    phrases
+    phrases.extend(deadlines(files()));
+    phrases.push(transport_of(files().map(|file| file.network.transport == Transport::Tcp)).to_owned());
+    phrases.join(" · ")
 }
 
 fn availability(layouts: &[Layout]) -> Panel {
@@ -90,7 +85,7 @@ fn availability(layouts: &[Layout]) -> Panel {
     for (x, layout) in (0..).map(f64::from).zip(layouts) {
         let found @ Interval { low, high, .. } = layout.nines.unavailability;
         let height = nines(shown(found));
-        layers.push(Layer::Field((x - HALF, 0.0), (x + HALF, height), FAINT, PALE));
+        layers.push(Layer::Field((x - HALF, 0.0), (x + HALF, height), PLAIN, PALE));
         layers.push(if low > 0.0 {
             Layer::Whisker(x, nines(high), nines(low), LAW)
         } else {
@@ -152,7 +147,7 @@ fn latency(layouts: &[Layout]) -> Panel {
         let room = 2.0 * HALF / layout.nines.latencies.len() as f64;
         for (place, found) in (0..).map(f64::from).zip(&layout.nines.latencies) {
             let (middle, millis) = (x - HALF + room * (place + 0.5), found.median.time.0 as f64 / 1e6);
-            layers.push(Layer::Field((middle - room * 0.46, 0.0), (middle + room * 0.46, millis), FAINT, PALE));
+            layers.push(Layer::Field((middle - room * 0.46, 0.0), (middle + room * 0.46, millis), PLAIN, PALE));
 
             let zone = found.zone.as_ref().map(|zone| format!("{zone}: ")).unwrap_or_default();
             let text = format!("{zone}{}{}", if found.median.is_lower_bound { "> " } else { "" }, short(millis));

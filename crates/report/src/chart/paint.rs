@@ -7,7 +7,7 @@ use crate::chart::layout::{
     WIDTH, X_LABELS, width_in_legend, width_of_sample,
 };
 use crate::chart::picture::{
-    Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler, Stroke, Texts, WARNING,
+    BAND_OPACITY, Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler, Stroke, WARNING,
 };
 use crate::junit::escaped;
 use plotters::coord::Shift;
@@ -64,9 +64,7 @@ pub fn svg(picture: &Picture, style: Style) -> Painted<String> {
     let end = text.rfind("</svg>").unwrap_or(text.len());
     text.insert_str(end, &links.iter().map(link).collect::<String>());
 
-    let Texts { subtitles, warnings, details, .. } = &picture.texts;
-    let description = [&subtitles[..], warnings, details].concat();
-    let (title, description) = (escaped(&picture.title), escaped(&description.join(" · ")));
+    let (title, description) = (escaped(&picture.title), escaped(&picture.texts.description()));
     let mut head = format!(" role=\"img\">\n<title>{title}</title>\n<desc>{description}</desc>\n<style>\n");
     head += "text { font-family: 'DejaVu Sans', Verdana, sans-serif }\n@media (prefers-color-scheme: dark) {\n";
     for (light, dark) in IN_THE_DARK {
@@ -76,7 +74,7 @@ pub fn svg(picture: &Picture, style: Style) -> Painted<String> {
     Ok(text.replacen('>', &format!("{head}}}\n</style>"), 1))
 }
 
-/// Draws a picture as PNG.
+/// Draws a picture as PNG, with the same metadata.
 ///
 /// # Errors
 /// If plotters cannot draw it or the PNG cannot be encoded.
@@ -92,6 +90,9 @@ pub fn png(picture: &Picture, style: Style) -> Painted<Vec<u8>> {
     encoder.set_depth(png::BitDepth::Eight);
     encoder.set_compression(png::Compression::Default);
     encoder.set_filter(png::FilterType::NoFilter);
+    for (keyword, text) in [("Title", picture.title.clone()), ("Description", picture.texts.description())] {
+        encoder.add_itxt_chunk(keyword.to_owned(), text).map_err(failed)?;
+    }
     let mut writer = encoder.write_header().map_err(failed)?;
     writer.write_image_data(&pixels).map_err(failed)?;
     writer.finish().map_err(failed)?;
@@ -127,10 +128,6 @@ fn paint<'p, B: DrawingBackend>(
         down += LEGEND_LINE;
     }
     warnings(canvas, layout)?;
-    for (row, line) in (0..).zip(&layout.caption) {
-        let down = layout.caption_top + row * CAPTION_LINE + CAPTION_LINE / 2;
-        canvas.text(line, at(MARGIN, down), CAPTION, FAINT, HPos::Left)?;
-    }
     let links = panels(canvas, picture, layout)?;
     canvas.root.present().map_err(failed)?;
     Ok(links)
@@ -142,7 +139,7 @@ fn warnings<B: DrawingBackend>(canvas: &Canvas<B>, layout: &Layout<'_>) -> Paint
         return Ok(());
     }
     let at = |right, down| canvas.moved((0, 0), right, down);
-    let (top, bottom) = (layout.bottom + PADDING, layout.caption_top - PADDING / 2);
+    let (top, bottom) = (layout.bottom + PADDING, layout.height - PADDING);
     canvas.field([at(MARGIN, top), at(WIDTH - MARGIN, bottom)], WARNING, 18)?;
     canvas.field([at(MARGIN, top), at(MARGIN + 4, bottom)], WARNING, 100)?;
 
@@ -205,6 +202,9 @@ fn in_legend<B: DrawingBackend>(canvas: &Canvas<B>, entry: &Entry, start: Pixel)
     match entry.sample {
         Look::Field(opaque) => canvas.field([at(0, -8), at(28, 8)], entry.colour, opaque),
         Look::Dot => canvas.dot(at(5, 0), entry.colour),
+        Look::Whisker => layer(canvas, &|(_, y)| at(5, *y as i32), &Layer::Whisker(0.0, -8.0, 8.0, entry.colour)),
+        Look::AtLeast => layer(canvas, &|_| at(5, 9), &Layer::AtLeast((0.0, 0.0), entry.colour)),
+        Look::Blank => Ok(()),
         Look::Line(stroke, mark) => {
             canvas.line(vec![start, at(39, 0)], entry.colour, stroke)?;
             mark.map_or(Ok(()), |mark| canvas.mark(at(19, 0), entry.colour, mark))
@@ -271,7 +271,7 @@ fn layer<B: DrawingBackend>(canvas: &Canvas<B>, at: &dyn Fn(&(f64, f64)) -> Pixe
         Layer::Band(places, ink) => {
             let lower = places.iter().map(|(x, low, _)| at(&(*x, *low)));
             let upper = places.iter().rev().map(|(x, _, high)| at(&(*x, *high)));
-            canvas.area(lower.chain(upper).collect(), *ink, 12)
+            canvas.area(lower.chain(upper).collect(), *ink, BAND_OPACITY)
         }
         Layer::Line(places, ink, stroke) => canvas.line(places.iter().map(at).collect(), *ink, *stroke),
         Layer::Marks(places, ink, mark) => places.iter().try_for_each(|place| canvas.mark(at(place), *ink, *mark)),

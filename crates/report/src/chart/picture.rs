@@ -16,6 +16,10 @@ pub const WARNING: Colour = PALETTE[1];
 pub const PAPER: Colour = (255, 255, 255);
 pub const FAINT: Colour = (100, 100, 100);
 pub const GRID: Colour = (222, 222, 222);
+/// The colour of bars that belong to no entry of the legend.
+pub const PLAIN: Colour = (0, 165, 165);
+/// In percent.
+pub const BAND_OPACITY: u8 = 16;
 /// The colours that change on dark paper, each with its replacement.
 pub const IN_THE_DARK: [(Colour, Colour); 8] = [
     (PAPER, (18, 18, 18)),
@@ -104,28 +108,23 @@ pub enum Placement {
 /// The texts around the plots, apart from the title and the legend.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Texts {
-    /// The sentences below the title.
+    /// The lines below the title. The first one says what has run.
     pub subtitles: Vec<String>,
     /// The sentences in a box below the plots.
     pub warnings: Vec<String>,
-    /// The phrases of the caption, with the most important first. Those that do not fit are left out.
-    pub caption: Vec<String>,
-    /// The command that ends the caption.
-    pub command: String,
-    /// Further sentences, which only the description of an SVG has.
+    /// The method, the statistics and the command. Only the metadata of the files have them.
     pub details: Vec<String>,
 }
 
 impl Texts {
     fn with_texts(&self, change: &dyn Fn(&str) -> String) -> Texts {
         let all = |texts: &[String]| texts.iter().map(|text| change(text)).collect();
-        Texts {
-            subtitles: all(&self.subtitles),
-            warnings: all(&self.warnings),
-            caption: all(&self.caption),
-            command: change(&self.command),
-            details: all(&self.details),
-        }
+        Texts { subtitles: all(&self.subtitles), warnings: all(&self.warnings), details: all(&self.details) }
+    }
+
+    /// Returns all of them as the description of a file.
+    pub fn description(&self) -> String {
+        [&self.subtitles[..], &self.warnings, &self.details].concat().join(" · ")
     }
 }
 
@@ -149,6 +148,12 @@ pub enum Look {
     Field(u8),
     /// A small dot.
     Dot,
+    /// A vertical interval.
+    Whisker,
+    /// The sign of a lower bound.
+    AtLeast,
+    /// No sample.
+    Blank,
 }
 
 /// An axis with its range and its ticks. On a logarithmic axis, all positions are logarithms.
@@ -189,9 +194,25 @@ pub struct Picture {
 }
 
 impl Picture {
-    /// Creates a picture whose panels share the x axis. It has no caption yet.
+    /// Creates a picture whose panels share the x axis. It has no further texts yet.
     pub fn stacked(title: &str, x: Ruler, panels: Vec<Panel>, legend: Vec<Entry>) -> Picture {
         Picture { title: title.to_owned(), x: vec![x], panels, legend, texts: Texts::default() }
+    }
+
+    /// Adds the intervals and the lower bounds of the panels to the legend. `confidence` is such as `95 %`.
+    pub fn explain_marks(&mut self, confidence: &str) {
+        let interval = format!("{confidence} confidence interval");
+        for layer in self.panels.iter().flat_map(|panel| &panel.layers) {
+            let (name, colour, sample) = match layer {
+                Layer::Band(_, colour) => (interval.as_str(), *colour, Look::Field(BAND_OPACITY)),
+                Layer::Whisker(..) => (interval.as_str(), LAW, Look::Whisker),
+                Layer::AtLeast(..) => ("at least this much", LAW, Look::AtLeast),
+                _ => continue,
+            };
+            if self.legend.iter().all(|entry| entry.name != name) {
+                self.legend.push(Entry { name: name.to_owned(), colour, sample });
+            }
+        }
     }
 
     /// Returns the same picture with `change` applied to every text.

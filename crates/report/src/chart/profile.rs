@@ -9,13 +9,14 @@ use crate::chart::files::{Files, painted};
 use crate::chart::picture::{Entry, Layer, Panel, Picture, Ruler, Texts};
 use crate::chart::scale::{linear, logarithm, percent, short, whole};
 use crate::chart::series::{self, Series, in_legend};
-use crate::charted::caption::losses;
+use crate::charted::caption::{clusters, deadlines, losses, transport_of};
 use crate::charted::dot::Dot;
 use crate::json::ENGINE;
 use crate::measured::field;
 use crate::profiled::{command, method, repeat};
 use crate::table::count;
 use splitbrain_core::spec::escape;
+use splitbrain_engine::config::Transport;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, Stress, Subject};
 use splitbrain_experiment::{Unit, caveats_of};
 
@@ -24,9 +25,13 @@ use splitbrain_experiment::{Unit, caveats_of};
 /// # Errors
 /// If a picture cannot be drawn.
 pub fn profile_files(profile: &Profile, style: Style) -> Result<Vec<(String, Vec<u8>)>, String> {
-    let mut pictures: Vec<(&str, Files)> = vec![("overview", painted(&overview(profile), String::new(), style)?)];
+    let paint = |mut picture: Picture| {
+        picture.explain_marks("99.9 %");
+        painted(&picture, String::new(), style)
+    };
+    let mut pictures: Vec<(&str, Files)> = vec![("overview", paint(overview(profile))?)];
     for stress in Stress::ALL {
-        pictures.push((stress.name(), painted(&of_stress(profile, stress), String::new(), style)?));
+        pictures.push((stress.name(), paint(of_stress(profile, stress))?));
     }
     let csv = csv(profile);
 
@@ -101,7 +106,13 @@ fn texts(profile: &Profile, cells: &[(Stress, Gauge)]) -> Texts {
     let caveats = caveats_of(&samples, Gauge::Availability.statistic(), true);
     let warnings = caveats.iter().map(|caveat| format!("Warning: {caveat}")).collect();
     parts.push(ENGINE.to_owned());
-    Texts { subtitles: Vec::new(), warnings, details: parts.clone(), caption: parts, command: command(profile) }
+    parts.push(format!("command: {}", command(profile)));
+
+    let mut subtitle = vec![clusters(scenarios.iter().map(|file| (file.protocol.as_str(), file.nodes)))];
+    subtitle.extend(losses(&scenarios.iter().collect::<Vec<_>>()).iter().map(|loss| format!("besides, {loss}")));
+    subtitle.extend(deadlines(scenarios.iter()));
+    subtitle.push(transport_of(scenarios.iter().map(|file| file.network.transport == Transport::Tcp)).to_owned());
+    Texts { subtitles: vec![subtitle.join(" · ")], warnings, details: parts }
 }
 
 fn position(stress: Stress, level: u64) -> f64 {

@@ -1,5 +1,4 @@
-//! Describes how a chart was measured, in short phrases. A picture has room for the first few, and the terminal shows
-//! all.
+//! Describes how a chart was measured: in the subtitle of its picture, and in phrases for its metadata.
 
 use crate::charted::amounts::percent;
 use crate::charted::dot::Plot;
@@ -14,6 +13,52 @@ use splitbrain_experiment::{
 };
 use splitbrain_scenario::ScenarioFile;
 use std::collections::BTreeSet;
+
+/// Says what has run: the protocol, the nodes, the faults, the deadline and the transport.
+pub fn subtitle(experiment: &Experiment) -> String {
+    let points = || experiment.points.iter();
+    let scenarios = Vec::from_iter(points().map(|point| &point.ready.scenario().file));
+    let sizes = points().map(|point| (point.ready.scenario().file.protocol.as_str(), experiment.nodes(point)));
+    let mut phrases = vec![clusters(sizes)];
+    phrases.extend(settings(experiment, "/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
+
+    let faults = [declared_faults(experiment), losses(&scenarios), noise(experiment)].concat();
+    phrases.extend(if faults.is_empty() { vec!["no faults".to_owned()] } else { faults });
+    let waits = |plot: &&Experiment| plot.file.metric.is_about_clients();
+    phrases.extend(deadlines(
+        experiment.plots().filter(waits).flat_map(|it| &it.points).map(|it| &it.ready.scenario().file),
+    ));
+    phrases.push(transport_of(points().map(has_tcp)).to_owned());
+    phrases.join(" · ")
+}
+
+/// Names the protocols and the sizes of some clusters: `raft, 3 to 5 nodes`.
+pub fn clusters<'a>(all: impl Iterator<Item = (&'a str, u32)>) -> String {
+    let (protocols, sizes): (BTreeSet<&str>, BTreeSet<u32>) = all.unzip();
+    let (fewest, most) = (sizes.first().copied().unwrap_or(0), sizes.last().copied().unwrap_or(0));
+    let from = if fewest < most { format!("{} to ", number(fewest.into())) } else { String::new() };
+    format!("{}, {from}{}", some_of(protocols), count(most.into(), "node"))
+}
+
+/// Says how long the clients of some scenarios wait.
+pub fn deadlines<'a>(scenarios: impl Iterator<Item = &'a ScenarioFile>) -> Option<String> {
+    let all = BTreeSet::from_iter(scenarios.map(|file| file.workload.deadline));
+    let (least, most) = all.first().zip(all.last())?;
+    Some(if least == most { format!("deadline {least}") } else { format!("deadline {least} to {most}") })
+}
+
+/// Names the transport of some scenarios.
+pub fn transport_of(have_tcp: impl Iterator<Item = bool>) -> &'static str {
+    match Vec::from_iter(BTreeSet::from_iter(have_tcp))[..] {
+        [true] => "over TCP",
+        [false, true] => "with and without TCP",
+        _ => "no TCP",
+    }
+}
+
+fn has_tcp(point: &Point) -> bool {
+    point.ready.scenario().file.has_tcp(point.ready.kind())
+}
 
 /// Returns the phrases, with the most important first. A chart of a single run has no `plots`.
 pub fn phrases(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
@@ -112,33 +157,44 @@ fn configuration(experiment: &Experiment) -> Option<String> {
     (!short.is_empty() && experiment.file.controls.is_empty()).then(|| short.join(", "))
 }
 
-/// Says what goes wrong in the runs. This comes from the points, so no author can forget a fault.
-fn disturbances(experiment: &Experiment) -> Vec<String> {
-    // A phrase that is longer than a line would not appear in the picture.
+/// This comes from the points, so no author can forget a fault.
+fn declared_faults(experiment: &Experiment) -> Vec<String> {
+    // The times of many faults would fill the subtitle.
     const LETTERS_MAX: usize = 80;
     let with_times = Some(faults(experiment, true)).filter(|sets| sets.concat().len() <= LETTERS_MAX);
 
-    let mut parts = match with_times.unwrap_or_else(|| faults(experiment, false)).as_slice() {
+    match with_times.unwrap_or_else(|| faults(experiment, false)).as_slice() {
         [] => Vec::new(),
-        few @ ([_] | [_, _] | [_, _, _]) => vec![format!("faults: {}", few.join("; or "))],
+        few @ ([_] | [_, _] | [_, _, _]) => vec![format!("faults: {}", few.join("; or ").replace(" for forever", ""))],
         [first, ..] => vec![format!("faults vary, such as {first}")],
-    };
+    }
+}
 
+/// Says what else the network does to messages.
+fn noise(experiment: &Experiment) -> Vec<String> {
+    of_network(experiment, &["corruption", "duplication", "straggle", "replay"])
+}
+
+fn of_network(experiment: &Experiment, keys: &[&str]) -> Vec<String> {
+    let phrase = |key: &&str| match settings(experiment, &format!("/network/{key}")).as_slice() {
+        [] => None,
+        [only] if only.parse() == Ok(0.0) => None,
+        [only] => Some(format!("{key} {only}")),
+        _ => Some(format!("{key} varies")),
+    };
+    keys.iter().filter_map(phrase).collect()
+}
+
+/// Says what goes wrong in the runs.
+fn disturbances(experiment: &Experiment) -> Vec<String> {
     let scenarios: Vec<&ScenarioFile> = experiment.points.iter().map(|point| &point.ready.scenario().file).collect();
-    parts.extend(losses(&scenarios));
-    let has_tcp = |point: &Point| point.ready.scenario().file.has_tcp(point.ready.kind());
+    let mut parts = [declared_faults(experiment), losses(&scenarios)].concat();
     let series = experiment.points.iter().map(|point| (&*experiment.file.series[point.series].name, has_tcp(point)));
     if !losses(&scenarios).is_empty() || experiment.points.iter().any(has_tcp) {
         parts.push(transport(&Vec::from_iter(series)));
     }
-    for key in ["corruption", "duplication", "straggle", "replay", "bandwidth", "processing"] {
-        match settings(experiment, &format!("/network/{key}")).as_slice() {
-            [] => {}
-            [only] if only.parse() == Ok(0.0) => {}
-            [only] => parts.push(format!("{key} {only}")),
-            _ => parts.push(format!("{key} varies")),
-        }
-    }
+    parts.extend(noise(experiment));
+    parts.extend(of_network(experiment, &["bandwidth", "processing"]));
 
     if let [sync] = settings(experiment, "/disk/sync").as_slice()
         && !scenarios[0].disk.sync.is_instant()

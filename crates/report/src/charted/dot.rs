@@ -2,7 +2,8 @@
 
 use crate::charted::amounts::bare;
 use splitbrain_experiment::{
-    Drawn, Estimate, Experiment, Measured, Sample, Statistic, Unit, Vacuity, are_equal, drawn, labels_of_series,
+    ChartKind, Drawn, Estimate, Experiment, Measured, Sample, Statistic, Unit, Vacuity, are_equal, drawn,
+    labels_of_series,
 };
 
 /// A measured value as a picture shows it.
@@ -67,6 +68,11 @@ pub struct Plot<'a> {
 }
 
 impl Plot<'_> {
+    /// Returns whether it is a heat map with an interval in one of its fields.
+    pub fn has_wide_intervals(&self) -> bool {
+        self.experiment.file.chart == ChartKind::Heat && self.shown.iter().any(|it| self.wide_interval(it).is_some())
+    }
+
     /// Formats the interval of a field in a heat map, if that is wider than a tenth of its value.
     pub fn wide_interval(&self, shown: &Shown) -> Option<String> {
         let (dot, file) = (shown.dot?, &self.experiment.file);

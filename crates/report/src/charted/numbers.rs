@@ -75,7 +75,7 @@ fn value(plot: &Plot<'_>, shown: &Shown) -> String {
     shown.dot.map_or(NOTHING.to_owned(), |dot| dot.text(|value| with_unit(&plot.experiment.file, value)))
 }
 
-fn name_of_measured(plot: &Plot<'_>) -> String {
+pub(super) fn name_of_measured(plot: &Plot<'_>) -> String {
     let file = &plot.experiment.file;
     let usual = || if file.shows_each_latency() { "latency".to_owned() } else { file.metric.title() };
     file.measured.clone().unwrap_or_else(|| usual() + file.suffix_of_statistic())

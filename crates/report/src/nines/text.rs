@@ -3,8 +3,8 @@
 use super::amounts::{amount, chance, downtime, nines_in_words, time};
 use super::{Layout, command};
 use crate::charted::amounts::percent;
+use crate::sheet::{Sheet, sentence};
 use crate::table::{columns, count, number};
-use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::requests::Measurement;
 use splitbrain_nines::{Durability, Interval, Method, YEAR, ZoneLatency};
 use std::path::PathBuf;
@@ -12,24 +12,69 @@ use std::path::PathBuf;
 /// Further causes share one row.
 const ROWS_MAX: usize = 10;
 const LOSSES_MAX: usize = 4;
+/// The columns of causes before those about the method.
+const PLAIN_COLUMNS: usize = 5;
 
-/// Describes each layout, and compares them if there are several.
-pub fn text(layouts: &[Layout], written: &[PathBuf]) -> String {
-    let mut lines = Vec::new();
+/// Says how long each layout is down and why, or compares them if there are several. `verbose` adds the intervals,
+/// the conditions and the method.
+pub fn text(layouts: &[Layout], written: &[PathBuf], verbose: bool) -> String {
+    let mut sheet = Sheet::new(verbose);
+    sheet.block([sentence(&answer(layouts))]);
     for layout in layouts {
-        for part in [headline(layout), causes(layout), losses(layout), conditions(layout)] {
-            let gap = (!part.is_empty()).then(String::new);
-            lines.extend(part.into_iter().chain(gap));
+        sheet.gap();
+        if verbose {
+            sheet.block(headline(layout));
         }
+        let name = if layouts.len() > 1 { format!("{}: ", layout.name) } else { String::new() };
+        layout.all_warnings().iter().for_each(|warning| sheet.add("warning", [format!("{name}{warning}")]));
+        for table in [causes(layout, verbose), losses(layout)].into_iter().filter(|_| verbose || layouts.len() == 1) {
+            sheet.gap();
+            sheet.block(table);
+        }
+        sheet.gap();
+        sheet.block(if verbose { conditions(layout) } else { Vec::new() });
     }
+    sheet.gap();
+    sheet.block(if layouts.len() > 1 { comparison(layouts) } else { Vec::new() });
+
+    sheet.gap();
+    let assumptions = layouts.iter().map(Layout::assumptions).max_by_key(Vec::len).unwrap_or_default();
+    sheet.detail("assumes", assumptions.into_iter().map(str::to_owned));
+    written.iter().for_each(|path| sheet.add("written", [path.display().to_string()]));
+    sheet.text()
+}
+
+fn answer(layouts: &[Layout]) -> String {
+    let down = |layout: &Layout| match layout.nines.unavailability {
+        Interval { value, .. } if value > 0.0 => {
+            format!("about {} a year ({} nines)", downtime(value), nines_in_words(value))
+        }
+        Interval { high, .. } => format!("at most {} a year", downtime(high)),
+    };
+    let by_downtime =
+        |one: &&Layout, other: &&Layout| one.nines.unavailability.value.total_cmp(&other.nines.unavailability.value);
+    let Some((best, worst)) = layouts.iter().min_by(by_downtime).zip(layouts.iter().max_by(by_downtime)) else {
+        return String::new();
+    };
     if layouts.len() > 1 {
-        lines.extend(comparison(layouts).into_iter().chain([String::new()]));
+        return format!(
+            "The downtime ranges from {} for {} to {} for {}",
+            down(best),
+            best.name,
+            down(worst),
+            worst.name
+        );
     }
 
-    let assumptions = layouts.iter().map(Layout::assumptions).max_by_key(Vec::len).unwrap_or_default();
-    lines.extend(headed("assumes", assumptions.into_iter().map(str::to_owned)));
-    lines.extend(written.iter().map(|path| format!("written    {}", path.display())));
-    joined(lines)
+    let loses = |found: &&Durability| found.without_failures > 0.0 || found.loss_rate.value > 0.0;
+    let loss = best.nines.durability.as_ref().filter(loses).map(|found| match found.without_failures > 0.0 {
+        true => ", and it loses acknowledged writes even without failures".to_owned(),
+        false => {
+            let yearly = chance(Durability::in_a_year(found.loss_rate.value));
+            format!(", and it loses an acknowledged write with a probability of {yearly} a year")
+        }
+    });
+    format!("The cluster is down for {}{}", down(best), loss.unwrap_or_default())
 }
 
 fn headed(heading: &str, lines: impl IntoIterator<Item = String>) -> Vec<String> {
@@ -56,7 +101,6 @@ fn headline(layout: &Layout) -> Vec<String> {
     let (by_formula, down) = (nines_in_words(nines.textbook), downtime(nines.textbook));
     lines.push(format!("textbook   {by_formula} nines, {down} a year without {}", nines.quorum));
     lines.extend(nines.durability.as_ref().map(|durability| format!("data loss  {}", data_loss(layout, durability))));
-    lines.extend(layout.all_warnings().iter().map(|warning| format!("warning    {warning}")));
     lines
 }
 
@@ -84,7 +128,7 @@ fn with_commands(rows: Vec<(Vec<String>, String)>) -> Vec<String> {
         .collect()
 }
 
-fn causes(layout: &Layout) -> Vec<String> {
+fn causes(layout: &Layout, verbose: bool) -> Vec<String> {
     let head = ["cause", "times a year", "lasts", "costs each", "a year", "±", "textbook"];
     let mut table = vec![(head.map(String::from).to_vec(), "typical incident".to_owned())];
 
@@ -103,6 +147,9 @@ fn causes(layout: &Layout) -> Vec<String> {
         cells.push(String::new());
         cells.push(downtime(others.iter().map(|row| row.textbook).sum()));
         table.push((cells, "--json lists them".to_owned()));
+    }
+    if !verbose {
+        table.iter_mut().for_each(|(cells, _)| cells.truncate(PLAIN_COLUMNS));
     }
     with_commands(table)
 }

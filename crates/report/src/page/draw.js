@@ -295,7 +295,7 @@ function drawSteps(pen) {
     context.arc(diagram.x(diagram.places[at]), lane.node(run.steps[at].node), 8, 0, 7);
     context.stroke();
     context.fillStyle = colour("bad");
-    if (run.told.get(at)?.mistakes.length > 0) context.fill();
+    if (run.told.get(at)?.bugs.length > 0) context.fill();
   }
 }
 

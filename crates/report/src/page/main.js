@@ -7,6 +7,8 @@ class App {
     this.select = this.select.bind(this);
     this.show(runs, parting);
     this.player = new Player(this);
+    this.failure = new FailureView(this);
+    this.failure.update();
     const { run, diagram } = this;
     const asked = /step=(\d+)/.exec(location.hash);
     const start = asked ? run.stepNumbered(Number(asked[1])) : this.firstStep();
@@ -37,7 +39,7 @@ class App {
 
   /** Returns the step at which the page opens. */
   firstStep() {
-    return this.diagrams.length > 1 ? Math.min(this.parting, this.run.steps.length - 1) : (this.run.violation?.at ?? 0);
+    return this.diagrams.length > 1 ? Math.min(this.parting, this.run.steps.length - 1) : (this.run.failedAt ?? 0);
   }
 
   /** Shows one of the runs in the panels. */
@@ -50,6 +52,7 @@ class App {
     showNames(this.diagrams.map((diagram) => diagram.run), place, (chosen) => this.activate(chosen));
     showLegend(this.diagram);
     showStory(this.run, this.select);
+    this.failure?.update();
     if (!before) return;
     if (before !== this.diagram) this.diagram.follow(before, this.parting);
     this.select(this.diagram.selected);
@@ -77,6 +80,8 @@ class App {
     // Browsers refuse to change the address many times in a row.
     clearTimeout(this.noting);
     this.noting = setTimeout(() => {
+      // A page with a step in its address opens at that step.
+      if (this.failure.isOpen) return;
       const address = new URLSearchParams(location.hash.slice(1));
       address.set("step", run.steps[at].number);
       history.replaceState(null, "", `#${address}`);
@@ -162,7 +167,7 @@ class App {
       F: () => this.goToKind(-1, ["fact"]),
       x: () => this.goToKind(1, faults),
       X: () => this.goToKind(-1, faults),
-      v: () => this.run.violation && this.select(this.run.violation.at),
+      v: () => this.select(this.run.failedAt ?? -1),
       d: () => this.diagrams.length > 1 && this.select(this.firstStep()),
       b: () => this.diagrams.length > 1 && this.activate(this.diagram === this.diagrams[0] ? 1 : 0),
       "+": () => this.diagram.zoom(0.6),
@@ -187,6 +192,8 @@ class App {
       if (event.key.startsWith("Arrow")) takers.push("input[type=range]");
       const isTyping = event.target.matches(takers.join());
       if (isTyping || event.ctrlKey || event.metaKey || event.altKey || !Object.hasOwn(keys, event.key)) return;
+      // The keys move through all events, which the picture of a failure does not show.
+      if (this.failure.isOpen) return;
       event.preventDefault();
       press(event.key);
     });

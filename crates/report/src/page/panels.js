@@ -40,7 +40,7 @@ function showNames(runs, active, activate) {
 }
 
 /** Fills the heading with the scenario and the verdict. */
-function showRun({ about, violation }) {
+function showRun({ about, violation, failedAt }) {
   document.title = titleOf(about);
   byId("title").textContent = document.title;
   byId("about").textContent = about.about;
@@ -48,7 +48,7 @@ function showRun({ about, violation }) {
   const isExpected = about.verdict === "pass" && about.reasons.some((reason) => reason.includes("as expected"));
   byId("verdict").textContent = [...(isExpected ? [] : [about.verdict]), ...about.reasons].join(": ");
   byId("verdict").className = violation || !["pass", "vacuous"].includes(about.verdict) ? "bad" : "";
-  byId("to-violation").hidden = !violation;
+  byId("to-violation").hidden = failedAt === undefined;
 }
 
 function showLegend(diagram) {
@@ -63,7 +63,7 @@ function showLegend(diagram) {
   };
   const rest = diagram.run.nodes > 0 ? [["lost message", "lost"], ["cut off", "cut"], ["fact ◆", "leader"]] : [];
   if (diagram.run.why.length > 0) rest.push(["explains the failure ○", "bad"]);
-  if ([...diagram.run.told.values()].some((told) => told.mistakes.length > 0)) rest.push(["mistake ●", "bad"]);
+  if ([...diagram.run.told.values()].some((told) => told.bugs.length > 0)) rest.push(["mistake ●", "bad"]);
   if (diagram.run.moments) rest.push(["operation may take effect ❘", "text"]);
   byId("legend").replaceChildren(...colours.concat(rest).map(entry));
 }
@@ -72,27 +72,29 @@ function showLegend(diagram) {
 function showStory(run, select) {
   byId("why").hidden = !run.violation && run.why.length === 0;
   if (byId("why").hidden) return;
-  const evidence = run.violation?.text.replace(/^VIOLATED /, "") ?? run.about.evidence;
+  const { failure, violation, about } = run;
+  const evidence = failure ? `${failure.check}: ${failure.headline}` :
+    violation?.text.replace(/^VIOLATED /, "") ?? about.evidence;
   byId("evidence").textContent = evidence ?? run.about.reasons[0] ?? "";
   byId("proof").replaceChildren(...(run.about.proof ?? []).map((sentence) => element("li", sentence)));
   const line = (at) => {
     const [begin, ...rest] = run.rowsOf(at);
     const item = element("li", "", begin.kind === "crash" ? "violation" : "");
     const told = run.told.get(at);
-    const link = element("a", shortened(`${nameOf(begin.node)} ${told?.event ?? begin.text}`.trim()));
+    const link = element("a", shortened(told?.event ?? `${nameOf(begin.node)} ${begin.text}`.trim()));
     link.tabIndex = 0;
-    item.append(element("span", String(begin.step), "when"), link);
-    const effects = told?.changes ?? rest.filter((row) => ["fact", "change"].includes(row.kind)).map((row) => row.text);
+    item.append(element("span", String(told?.number ?? begin.step), "when"), link);
+    const effects = told?.effects ?? rest.filter((row) => ["fact", "change"].includes(row.kind)).map((row) => row.text);
     if (effects.length > 0) item.append(element("small", shortened(effects.join("; "))));
-    item.append(...(told?.mistakes ?? []).map((bug) => element("small", `Mistake: ${bug}`, "mistake")));
-    if (told?.correction) item.append(element("small", `Instead, ${told.correction}`, "correction"));
+    if (told?.mistake.length > 0) item.append(element("small", `Mistake: ${told.mistake[0]}`, "mistake"));
     link.addEventListener("click", () => select(at));
     link.addEventListener("keydown", (event) => event.key === "Enter" && select(at));
     item.dataset.at = at;
     return item;
   };
   const pending = element("li", "Finding the steps…", "note");
-  byId("story").replaceChildren(...(run.isExplained ? run.why.map(line) : [pending]));
+  const steps = failure?.steps.rows.map(({ lines }) => run.rows.stepOf[lines[0]]) ?? run.why;
+  byId("story").replaceChildren(...(run.isExplained ? steps.map(line) : [pending]));
 }
 
 /** Shows the events of the selected step, with links to the other end of each message. */

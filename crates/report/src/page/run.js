@@ -45,6 +45,11 @@ class Run {
     if (data.why) this.explain(data);
   }
 
+  /** Returns the step with which the run has failed, if it has. */
+  get failedAt() {
+    return this.violation?.at ?? this.rows.stepOf[this.failure?.last];
+  }
+
   addRole(node, role, start) {
     const roles = this.roles[node] ?? [];
     if (roles[roles.length - 1]?.role !== role) roles.push({ role, start });
@@ -54,7 +59,9 @@ class Run {
   explain(data) {
     this.isExplained = true;
     this.why = [...new Set(data.why.map((line) => this.rows.stepOf[line]))];
-    this.told = new Map((data.told ?? []).map((told) => [this.rows.stepOf[told.line], told]).reverse());
+    this.failure = data.failure;
+    const rows = data.failure?.steps.rows ?? [];
+    this.told = new Map(rows.flatMap((row) => row.lines.map((line) => [this.rows.stepOf[line], row])));
     data.moments.forEach(([request, after]) => this.addMoment(request, after));
     data.conflicting.forEach((request) => { this.operations.get(request).isConflicting = true; });
   }

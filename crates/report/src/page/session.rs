@@ -74,7 +74,7 @@ impl Session {
             }
             PageRequest::Explain { branch } => {
                 let Recorded { ready, finished, .. } = branches.record(branch)?;
-                explanation(&**ready, self.seed, finished, self.entry.bugs)
+                explanation(&**ready, self.seed, finished, Some(&self.entry))
             }
             PageRequest::Intervene { branch, now, words } => {
                 fork(branches.intervene_in_words(branch, Nanos(now), &words)?)

@@ -1,10 +1,13 @@
 //! What the page shows: a run, or a recorded history.
 
+use crate::account::described;
 use crate::causes::story;
 use crate::check::words;
+use crate::run::{command, failure, required};
 use crate::shrunk;
-use crate::told::{Teller, ToldStep, described};
-use crate::why::{BUDGET, Why};
+use crate::steps::Steps;
+use crate::vocabulary::Vocabulary;
+use crate::why::{BUDGET, Explanation, failed_check};
 use serde_json::{Map, Value, json};
 use splitbrain_consistency::format::{Format, promised, read};
 use splitbrain_consistency::history::{End, History, Kind, Operation};
@@ -12,13 +15,17 @@ use splitbrain_consistency::linearizable::moments::moments;
 use splitbrain_consistency::linearizable::translate::{Model, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict};
 use splitbrain_consistency::transactions::is_transactional;
-use splitbrain_core::node::{PlantedBug, SortedMap};
+use splitbrain_core::node::{SortedMap, SortedSet};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_engine::transcript::row::{self, number};
+use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Runnable};
 use std::collections::BTreeSet;
+
+/// The number of lines about steps with which the page of a failure opens.
+const FIRST_SCREEN: usize = 23;
 
 /// When operations may have taken effect, as pairs of requests: the second one was called just before that moment.
 /// Also the requests that have no valid order.
@@ -38,24 +45,39 @@ pub fn of_run(about: &Value, recording: &Recording, history: &[String]) -> Value
     shown
 }
 
-/// Explains a recorded run for the page, with the same steps and words as `trace --why`. `bugs` describes the planted
-/// bugs.
-pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, bugs: &[PlantedBug]) -> Value {
+/// Explains a recorded run for the page, with the same steps and words as `trace --why`. `entry` describes the checks
+/// and the planted bugs.
+pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, entry: Option<&Entry>) -> Value {
     let Some(recording) = &finished.recording else { return explained(&[], &finished.history) };
-    let Some(why) = Why::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) else {
+    let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) else {
         return explained(&story(recording), &finished.history);
     };
 
-    let steps: Vec<usize> = why.explanation.all_steps().collect();
-    let teller = Teller::of(recording, why.correction.as_ref());
-    let tell = |line: &usize| {
-        let ToldStep { line, event, changes, mistakes, correction, .. } = teller.step(*line);
-        let mistakes: Vec<String> = mistakes.iter().map(|bug| described(bug, bugs)).collect();
-        json!({ "line": line, "event": event, "changes": changes, "mistakes": mistakes, "correction": correction })
+    let (scenario, vocabulary) = (ready.scenario(), Vocabulary::of(&ready.harness()));
+    let steps = Steps::of_failure(ready, seed, finished, &explanation);
+    let check = failed_check(&finished.summary, &scenario.file.expect).unwrap_or_default();
+    let (headline, reasons) = match &finished.summary.ending {
+        Ending::Violated(violation) => {
+            (steps.renumbered(&vocabulary.spell(&violation.evidence), recording), Vec::new())
+        }
+        _ => failure(finished, &vocabulary),
     };
+    let bugs = SortedSet::from_iter(steps.rows.iter().flat_map(|row| &row.bugs));
+    let bugs = Vec::from_iter(bugs.into_iter().map(|bug| described(bug, entry.map_or(&[], |entry| entry.bugs))));
 
-    let mut shown = explained(&steps, &finished.history);
-    shown["told"] = steps.iter().map(tell).collect();
+    let mut shown = explained(&Vec::from_iter(explanation.all_steps()), &finished.history);
+    shown["failure"] = json!({
+        "check": check,
+        "headline": headline,
+        "reasons": reasons,
+        "required": entry.and_then(|entry| required(entry, check)),
+        "cluster": shrunk::cluster(&scenario.file, ready.kind().varies_config),
+        "bugs": bugs,
+        "repeat": command("run", scenario, seed),
+        "last": steps.last_step().and_then(|row| row.lines.last()),
+        "brief": steps.selection(FIRST_SCREEN),
+        "steps": steps,
+    });
     shown
 }
 
@@ -64,10 +86,6 @@ pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
     let scenario = ready.scenario();
     let aliases: Map<String, Value> =
         ready.harness().aliases.iter().map(|(node, name)| (node.to_string(), json!(name))).collect();
-    // Nothing else on the page says why a shrunk run needs only two votes of five nodes, for example.
-    let shows_settings =
-        scenario.file.schedule.is_some() && scenario.overrides.is_empty() && ready.kind().varies_config;
-    let changes = if shows_settings { shrunk::settings(&scenario.file) } else { scenario.overrides.clone() };
     // What only the whole history shows belongs to no step.
     let evidence = match &finished.summary.ending {
         Ending::Violated(violation) => Some(format!("{}: {}", violation.invariant, violation.evidence)),
@@ -80,7 +98,7 @@ pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
         // JavaScript would round a large number.
         "seed": scenario.file.schedule.is_none().then(|| seed.to_string()),
         "aliases": aliases,
-        "changes": changes,
+        "changes": scenario.overrides,
         "verdict": finished.verdict.kind.to_string(),
         "digest": finished.summary.digest,
         "reasons": finished.verdict.reasons,

@@ -1,13 +1,45 @@
 //! The lines of a report about what the clients got, and about the leaders.
 
-use crate::account::Account;
 use crate::requests;
 use crate::table::{count, number};
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::{Finished, Scenario};
 
-pub(super) fn clients(scenario: &Scenario, finished: &Finished, account: &Account, is_detailed: bool) -> Vec<String> {
+/// Says in one line what the clients got, and in another one if no fault is to blame for what they lacked.
+pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }: &Finished) -> Vec<String> {
+    let (clients, table, good) = (&summary.clients, &observations.requests, observations.requests.availability());
+    let end = table.window.end;
+    let mut line = match table.is_open && good.whole > 0 {
+        true => format!(
+            "{} of {} succeeded within {}",
+            requests::percent(good),
+            count(good.whole, "request"),
+            table.deadline
+        ),
+        false if clients.begun == 0 => return Vec::new(),
+        false => format!("{} of {} succeeded", number(clients.done), count(clients.begun, "request")),
+    };
+    if !table.is_open
+        && clients.done > 0
+        && end > Nanos::ZERO
+        && !table.rows.iter().any(|it| it.outcome.is_success() && it.end <= end)
+    {
+        line += &format!(", but only after {}", end.rounded());
+    }
+    if let Some(median) = table.latencies().percentile(50).filter(|it| !it.is_lower_bound && it.time > Nanos::ZERO) {
+        line += &format!("; the median took {}", median.time.rounded());
+    }
+
+    let network = &scenario.file.network;
+    let has_loss = !network.loss.is_never() || network.overrides.iter().any(|links| links.network.loss.is_some());
+    let is_healthy = clients.service.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
+    let is_slow = table.is_open && good.part < good.whole && is_healthy && !has_loss;
+    let remark = is_slow.then(|| "nothing has failed, so the cluster is slow or overloaded, not down".to_owned());
+    [line].into_iter().chain(remark).collect()
+}
+
+pub(super) fn clients(scenario: &Scenario, finished: &Finished) -> Vec<String> {
     let (summary, table) = (&finished.summary, &finished.observations.requests);
     let clients = &summary.clients;
     if clients.begun == 0 {
@@ -35,19 +67,11 @@ pub(super) fn clients(scenario: &Scenario, finished: &Finished, account: &Accoun
         lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
     }
     lines.extend(requests::availability_lines(table));
-    let good = table.availability();
-    let network = &scenario.file.network;
-    let has_loss = !network.loss.is_never() || network.overrides.iter().any(|links| links.network.loss.is_some());
-    let is_healthy =
-        summary.clients.service.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
-    if table.is_open && good.part < good.whole && is_healthy && !has_loss {
-        lines.push("nothing has failed, so the cluster is slow or overloaded, not down".to_owned());
-    }
     if summary.settled.is_some() {
         lines.extend(requests::latency_line(table));
         lines.extend(requests::zone_lines(table, &scenario.file.workload.zones));
     }
-    if let Some(read_back) = summary.read_back.filter(|_| is_detailed) {
+    if let Some(read_back) = summary.read_back {
         lines.push(format!(
             "then {} of what was written, in {}",
             count(read_back.reads, "read"),
@@ -64,10 +88,9 @@ pub(super) fn clients(scenario: &Scenario, finished: &Finished, account: &Accoun
     }
     let downtime = table.downtime();
     if downtime > gap {
-        lines.push(format!("{} in all outages that outlast their timeout", downtime.rounded()));
+        lines.push(format!("down for {} in all, in outages of {} or more", downtime.rounded(), table.timeout));
     }
-    lines.extend(account.of_clients());
-    if let Some((wait, bound)) = summary.longest_wait_when_stable.filter(|_| is_detailed) {
+    if let Some((wait, bound)) = summary.longest_wait_when_stable {
         let (wait, bound) = (wait.rounded(), bound.rounded());
         lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));
     }

@@ -1,31 +1,103 @@
 //! The verdict on a run, in the same words for every command.
 
-use crate::earlier;
-use crate::table::number;
-use crate::trace::seconds;
+use super::outages::Outages;
+use crate::account::Account;
+use crate::sheet::{Sheet, capitalised, sentence};
+use crate::table::{count, number};
+use crate::told::in_a_row;
+use crate::vocabulary::Vocabulary;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::losses::LOST_WRITES;
+use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::{Finished, Verdict, VerdictKind};
+use splitbrain_scenario::{Expect, Finished, Verdict, VerdictKind};
 
-pub(super) fn verdict(finished: &Finished) -> Vec<String> {
-    let Finished { verdict, summary, .. } = finished;
-    let violated = match &summary.ending {
-        Ending::Violated(violation) => format!("{} was violated", violation.invariant),
-        Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => String::new(),
-    };
+/// Begins a report with the verdict, its sentence and its further reasons.
+pub(super) fn verdict(finished: &Finished, expect: &Expect, account: &Account, is_verbose: bool) -> Sheet {
+    let Finished { verdict, summary, observations, .. } = finished;
+    let outages = Outages::of(&observations.requests, summary);
     let expected = verdict.reasons.first().and_then(|reason| expected_failure(verdict, reason));
-    let mut lines = vec![format!("verdict    {}", expected.clone().unwrap_or_else(|| verdict.kind.to_string()))];
-    // The next line contains the violation too, together with the evidence.
-    let rest = verdict.reasons.iter().skip(usize::from(expected.is_some()));
-    lines.extend(rest.filter(|reason| **reason != violated).map(|reason| format!("           {reason}")));
-    if let Ending::Violated(violation) = &summary.ending {
-        lines.push(format!("           {}: {}", violation.invariant, violation.evidence));
-        let at = violation.node.map_or(String::new(), |node| format!(", at {node}"));
-        let time = seconds(violation.time);
-        lines.push(format!("           in step {}, at {time}s{at}", number(violation.step)));
-        let earlier = finished.recording.as_ref().map(|recording| earlier::steps(recording, violation));
-        lines.extend(earlier.into_iter().flatten().map(|step| format!("           {step}")));
+    let word = expected.clone().unwrap_or_else(|| verdict.kind.to_string());
+
+    if verdict.kind == VerdictKind::Pass && summary.ending == Ending::Completed {
+        let is_whole = expect.except.is_empty() && summary.not_guaranteed.is_empty();
+        let held = if is_whole { "Every guarantee held" } else { "Every guarantee that was checked held" };
+        let answer = match &caveats(finished, &outages, account)[..] {
+            [] if summary.clients.begun == 0 => held.to_owned(),
+            [] => format!("{held}, and the clients saw no outage"),
+            caveats => format!("{held}, but {}", in_a_row(caveats)),
+        };
+        return Sheet::answering(word, &answer, is_verbose);
     }
-    lines
+
+    let (answer, further) = failure(finished, &account.vocabulary);
+    let mut sheet = Sheet::answering(account.vocabulary.spell(&word), &answer, is_verbose);
+    sheet.add("", further);
+    sheet.add("", outages.clause().map(|clause| sentence(&capitalised(&clause))));
+    sheet
+}
+
+/// Returns a sentence about a run that has not simply passed, and the reasons that it leaves out.
+pub fn failure(Finished { verdict, summary, .. }: &Finished, vocabulary: &Vocabulary) -> (String, Vec<String>) {
+    let is_told = |reason: &&String| match &summary.ending {
+        Ending::Violated(violation) if **reason == format!("{} was violated", violation.invariant) => true,
+        _ => expected_failure(verdict, reason).is_some(),
+    };
+    let reasons = Vec::from_iter(verdict.reasons.iter().filter(|reason| !is_told(reason)));
+    let (opening, reasons) = match (&summary.ending, verdict.kind) {
+        (_, VerdictKind::Nondeterministic) => ("The run does not repeat".to_owned(), reasons),
+        (Ending::Violated(violation), _) => {
+            let opening = match violation.time {
+                Nanos::ZERO => format!("The run violated {}", violation.invariant),
+                time => format!("At {}, the run violated {}", time.rounded(), violation.invariant),
+            };
+            (opening, [&violation.evidence].into_iter().chain(reasons).collect())
+        }
+        (Ending::Stalled(own), VerdictKind::Stalled | VerdictKind::Pass) => {
+            ("Nothing unsafe happened, but the cluster never recovered".to_owned(), own.iter().collect())
+        }
+        (Ending::Undecided(_), _) => ("The run has no verdict".to_owned(), reasons),
+        (Ending::Unplayable(_), _) => ("The schedule cannot be played".to_owned(), reasons),
+        (_, VerdictKind::Vacuous) => ("Nothing unsafe happened, but the run proves nothing".to_owned(), reasons),
+        (Ending::Completed | Ending::Stalled(_), _) => {
+            // A shrunk scenario expects to miss it.
+            let reasons = if reasons.is_empty() { verdict.reasons.iter().collect() } else { reasons };
+            ("Nothing unsafe happened, but the run missed an expectation".to_owned(), reasons)
+        }
+    };
+
+    let mut reasons = reasons.into_iter().map(|reason| vocabulary.spell(&reason.replacen(AS_EXPECTED, "", 1)));
+    (reasons.next().map_or(opening.clone(), |first| format!("{opening}: {first}")), reasons.collect())
+}
+
+/// Returns what changes the meaning of a pass, with the gravest first.
+fn caveats(Finished { summary, observations, .. }: &Finished, outages: &Outages, account: &Account) -> Vec<String> {
+    let mut caveats = Vec::new();
+    if let Some((_, lost @ 1..)) = summary.counted.iter().find(|(name, _)| *name == LOST_WRITES) {
+        caveats.push(format!("the cluster lost {}", count(*lost, "acknowledged write")));
+    }
+    if let Some((model, Some(_))) = &summary.stronger {
+        caveats.push(format!("the history is not {model}, which the protocol does not promise"));
+    }
+
+    let (outage, served) = (outages.clause(), observations.requests.availability());
+    if outage.is_none() && served.part < served.whole {
+        let (failed, deadline) = (number(served.whole - served.part), observations.requests.deadline);
+        caveats.push(format!("{failed} of {} did not succeed within {deadline}", count(served.whole, "request")));
+    } else {
+        caveats.extend(outage);
+        caveats.extend(outages.long_wait().map(|wait| format!("a request waited for {}", wait.rounded())));
+    }
+
+    if let Some(time) = account.ran_out {
+        caveats.push(format!("the clients ran out of operations at {}, before the faults ended", time.rounded()));
+    }
+    if summary.skipped > 0 {
+        caveats.push(format!("the run skipped {} of the schedule", count(summary.skipped, "impossible line")));
+    }
+    let bugs = summary.bugs.iter().filter(|bug| bug.acted > 0);
+    caveats.extend(bugs.map(|bug| format!("the planted bug {} took effect {}", bug.bug, times(bug.acted))));
+    caveats
 }
 
 /// Returns the last lines of a trace, one for each reason of the verdict.

@@ -30,10 +30,6 @@ pub trait Replay: Send + Sync {
     fn request_of(&self, _step: usize) -> Option<RequestId> {
         None
     }
-    /// Plays steps without the planted bugs. Returns `None` if there are none, or if the run fails without them too.
-    fn play_without_bugs(&self, _kept: &[usize], _record: bool) -> Option<Replayed> {
-        None
-    }
     /// Lets later plays deliver a similar message if the recorded one was never sent. See [`Playing::is_loose`].
     fn loosen(&mut self) {}
     /// Lets a calm follow the steps of later plays, or no longer. They then stall if the nodes do not recover in it.
@@ -83,7 +79,8 @@ impl Replay for RecordedSteps<'_> {
     }
 
     fn fails_without_bugs(&self, kept: &[usize]) -> bool {
-        self.play_without_bugs(kept, false).is_some_and(|played| matches!(played.summary.ending, Ending::Violated(_)))
+        let fails = |correct| matches!(self.play_with(correct, kept, false).summary.ending, Ending::Violated(_));
+        self.correct.as_ref().is_some_and(fails)
     }
 
     fn causes(&self) -> Vec<Option<usize>> {
@@ -92,10 +89,6 @@ impl Replay for RecordedSteps<'_> {
 
     fn request_of(&self, step: usize) -> Option<RequestId> {
         self.steps.request_of(step)
-    }
-
-    fn play_without_bugs(&self, kept: &[usize], record: bool) -> Option<Replayed> {
-        Some(self.play_with(self.correct.as_ref()?, kept, record))
     }
 
     fn loosen(&mut self) {

@@ -105,7 +105,7 @@ impl Rate {
 /// What the runs of a changed program must exclude.
 #[derive(Clone, Copy, Debug)]
 pub enum Hypothesis {
-    /// The failure shows as in the control, or up to [`NARROWING`] times less often.
+    /// The failure shows as in the control, or up to `NARROWING` times less often.
     Measured(Rate),
     /// It shows in one of this many seeds.
     Assumed(u64),

@@ -14,8 +14,6 @@ use std::sync::atomic::AtomicBool;
 pub struct Needed {
     /// The trace of these steps alone.
     pub alone: Recording,
-    /// The same without the planted bugs, if the violation needs any.
-    pub correct: Option<Recording>,
     /// For each step, the index of its first line in the trace of the whole run, and in `alone`.
     pub lines: Vec<(usize, usize)>,
 }
@@ -92,8 +90,7 @@ pub fn needed_steps(
     let alone = replay.play(&remaining.steps, true).recording?;
     let in_whole = remaining.steps.iter().filter_map(|step| lines.get(*step).copied());
     let lines = in_whole.zip(lines_of_steps(&alone, ready.scenario().file.nodes)).collect();
-    let correct = replay.play_without_bugs(&remaining.steps, true).and_then(|played| played.recording);
-    Some(Needed { alone, correct, lines })
+    Some(Needed { alone, lines })
 }
 
 /// Returns the requests or the nodes that a text names.

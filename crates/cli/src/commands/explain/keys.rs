@@ -125,11 +125,7 @@ impl<'v> Keys<'v> {
         };
 
         let mut lines = vec![key.about.clone()];
-        match &key.schema["default"] {
-            Value::Null | Value::Object(_) | Value::Array(_) => {}
-            Value::String(text) => lines.push(format!("default: {text}")),
-            default => lines.push(format!("default: {default}")),
-        }
+        lines.extend(default_of(key.schema).map(|default| format!("default: {default}")));
         lines.extend(choices(key.schema, self.definitions));
         let example = example::by_path(&key.path).map(str::to_owned);
         let example = example.unwrap_or_else(|| example::of(key.schema, &key.written, self.definitions));
@@ -168,15 +164,29 @@ fn choices(schema: &Value, definitions: &Value) -> Option<String> {
     let forms = forms(schema, definitions);
     let mut names: Vec<String> = Vec::new();
     for form in &forms {
-        let keys = form["properties"].as_object().into_iter().flat_map(Map::keys);
-        names.extend(keys.map(|key| if forms.len() > 1 { format!("{{{key}: …}}") } else { key.clone() }));
+        names.extend(form["properties"].as_object().into_iter().flatten().map(|(key, schema)| {
+            match default_of(schema) {
+                _ if forms.len() > 1 => format!("{{{key}: …}}"),
+                Some(default) => format!("{key} ({default})"),
+                None => key.clone(),
+            }
+        }));
         names.extend(form["const"].as_str().map(str::to_owned));
     }
     let label = if forms.len() > 1 { "values" } else { "keys" };
     (!names.is_empty()).then(|| format!("{label}: {}", names.join(", ")))
 }
 
-fn description(value: &Value) -> String {
+/// Returns the default of a key, unless it has none, or has keys with their own.
+pub(super) fn default_of(schema: &Value) -> Option<String> {
+    match &schema["default"] {
+        Value::Null => None,
+        Value::Object(keys) if keys.len() != 1 => None,
+        default => Some(splitbrain_report::scenario::flow(default)),
+    }
+}
+
+pub(super) fn description(value: &Value) -> String {
     value["description"].as_str().unwrap_or_default().replace('\n', " ")
 }
 

@@ -71,6 +71,7 @@ pub fn judge(
                 // A scenario has no cause that could tell two losses apart.
                 None => stored.ready.kind().has_places && are_losses(&found.kind.reason.check, stored.check),
             };
+            let why = if is_same_loss { format!("another check shows such a loss, {why}") } else { why };
             let state = if is_same_loss { "still fails" } else { "fails differently" };
             (Answer::StillFails, state, vec![why, in_run(found, stored)])
         }
@@ -95,6 +96,9 @@ pub fn judge(
     let details: Vec<String> = why.into_iter().chain(place).chain(news).filter(|part| !part.is_empty()).collect();
     let repeat = findings.failure.as_ref().and_then(|found| repeat(scenario, found));
     let evidence = evidence_of(&findings);
+    if let Some((_, nearby)) = findings.hunted.as_ref().filter(|_| findings.failure.is_none()) {
+        replayed.places = list("reached", &nearby.places);
+    }
     Replayed { answer, state, details: details.join("; "), runs: findings.runs, repeat, evidence, ..replayed }
 }
 
@@ -104,7 +108,8 @@ fn cannot_tell(reasons: impl Into<Vec<String>>) -> Ruling {
 
 fn progress_of(hunt: &Hunt) -> String {
     let Nearby { pairs, pairs_tried, .. } = hunt.nearby.clone().unwrap_or_default();
-    format!("{pairs_tried} of {pairs} pairs near the failure tried, in {}", count(hunt.count, "seed"))
+    let rest = if pairs > 0 && pairs_tried == pairs { "; further seeds try them again" } else { "" };
+    format!("{pairs_tried} of {pairs} pairs near the failure tried, in {}{rest}", count(hunt.count, "seed"))
 }
 
 /// Decides whether a hunt has reached the code of the failure, and has tried all its pairs.
@@ -157,21 +162,25 @@ fn evidence_of(findings: &Findings) -> (Vec<String>, Value) {
         return (found.strikes.iter().map(|strike| format!("strike   {strike}")).collect(), json);
     }
 
-    let list = |label: &str, all: &[String]| {
-        let further =
-            all.len().checked_sub(PLACES_SHOWN + 1).map(|more| format!("and {} more, which --json lists", more + 1));
-        let labels = [label].into_iter().chain(std::iter::repeat(""));
-        let lines = all.iter().take(PLACES_SHOWN).cloned().chain(further);
-        Vec::from_iter(labels.zip(lines).map(|(label, line)| format!("{label:<8} {line}")))
-    };
+    // An interrupted search may only have had no time for them.
+    let missing = if interrupt::is_set() { Vec::new() } else { list("missing", unreached) };
     let tried = [
         format!(
-            "tried    {pairs_tried} of {pairs} pairs of these places and a fault, among {}",
+            "tried    {pairs_tried} of {pairs} pairs of a fault and one of {} near the failure, among {}",
+            count(places.len() as u64, "place"),
             count(*strikes, "strike")
         ),
         format!("threads  {} stalled and went on, which makes races likelier, but excludes none", number(*stalls)),
     ];
-    ([list("missing", unreached), list("reached", places), tried.into()].concat(), json)
+    ([missing, tried.into()].concat(), json)
+}
+
+fn list(label: &str, places: &[String]) -> Vec<String> {
+    let further =
+        places.len().checked_sub(PLACES_SHOWN + 1).map(|more| format!("and {} more, which --json lists", more + 1));
+    let labels = [label].into_iter().chain(std::iter::repeat(""));
+    let lines = places.iter().take(PLACES_SHOWN).cloned().chain(further);
+    labels.zip(lines).map(|(label, line)| format!("{label:<8} {line}")).collect()
 }
 
 /// Says which run has failed, unless it is the stored one.

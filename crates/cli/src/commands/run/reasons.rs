@@ -4,7 +4,8 @@ use crate::shared::open::load;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::account::Account;
-use splitbrain_report::why::{BUDGET, Why};
+use splitbrain_report::steps::Steps;
+use splitbrain_report::why::{BUDGET, Explanation};
 use splitbrain_scenario::{Finished, Runnable};
 
 /// The maximum number of steps that the search for a remedy may run.
@@ -15,10 +16,9 @@ const REMEDY_FACTOR: u64 = 5;
 
 pub(super) fn add_reasons(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: &Finished, account: &mut Account) {
     if finished.summary.bugs.iter().any(|bug| bug.acted > 0)
-        && let Some(recording) = &finished.recording
-        && let Some(why) = Why::of(ready, (seed, finished), BUDGET / 10, interrupt::flag(), &mut |_| {})
+        && let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET / 10, interrupt::flag(), &mut |_| {})
     {
-        account.add_mistakes(recording, &why, entry.bugs);
+        account.add_mistake(&Steps::of_failure(ready, seed, finished, &explanation), entry.bugs);
     }
 
     if account.has_disruption() && ready.kind().varies_config && ready.scenario().file.schedule.is_none() {

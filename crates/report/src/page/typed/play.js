@@ -37,6 +37,8 @@ class Playground {
   /** Called when another branch is shown, and after that if the user has just made it. */
   onPresent = () => {};
   onIntervention = () => {};
+  /** Called when the steps of a failure are known. */
+  onExplained = () => {};
   /** @type {(words: string) => boolean} Called before an intervention. It may move the time, or refuse. */
   admits = () => true;
 
@@ -233,13 +235,11 @@ class Playground {
 
   async save() {
     const { id, run, branches } = this.current;
-    const link = element("a");
-    link.href = URL.createObjectURL(await (await this.ask({ save: { branch: id } })).blob());
-    link.download = `${run.about.scenario.split("/").at(-1)?.replaceAll(/[^\w.-]/g, "-")}-branch-${id}.json`;
-    link.click();
+    const name = `${run.about.scenario.split("/").at(-1)?.replaceAll(/[^\w.-]/g, "-")}-branch-${id}.json`;
+    saveAs(name, await (await this.ask({ save: { branch: id } })).blob());
 
     const digest = branches.find((branch) => branch.id === id)?.outcome?.digest;
-    return `Downloaded. "splitbrain run ${link.download}" repeats it with the digest ${digest}`;
+    return `Downloaded. "splitbrain run ${name}" repeats it with the digest ${digest}`;
   }
 
   async hunt(futures = FUTURES_MAX) {
@@ -289,8 +289,10 @@ class Playground {
         return this.say(`the run has no explanation: ${error}`, true);
       }
       showStory(this.app.run, this.app.select);
+      this.app.failure.update();
+      if (run === this.app.run) this.onExplained();
       this.app.redraw();
-    }, EXPLAIN_AFTER);
+    }, this.shown.offer.is_fixed ? 0 : EXPLAIN_AFTER);
   }
 
   listBranches() {

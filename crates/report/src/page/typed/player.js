@@ -322,7 +322,8 @@ async function startPage(open, playsAtOnce = true) {
   // Programs with logs have timeouts of seconds.
   if (!byId("logs-section").hidden) control("speed", HTMLSelectElement).value = "0.1";
   player.showDiagram(!hasCluster || diagrams.length > 1);
-  if (playsAtOnce && !byId("stage").hidden && diagram.selected === 0) {
+  if (playsAtOnce && run.failure && !/step=/.test(location.hash)) window.app.failure.open();
+  if (playsAtOnce && !run.failure && !byId("stage").hidden && diagram.selected === 0) {
     player.seek(0);
     player.setPlaying(!matchMedia("(prefers-reduced-motion)").matches);
   }

@@ -153,7 +153,10 @@ class Site {
 
   /** @param {string} name */
   async openExample(name) {
-    const { scripts, examples } = this.catalog;
+    const { lessons, scripts, examples } = this.catalog;
+    const lesson = lessons.find((each) => `lesson=${each.name}` === name);
+    if (lesson) return this.teach(lesson.name);
+
     const script = scripts.find((each) => `${each.name}.js` === name);
     const text = (script ?? examples.find((each) => each.name === name))?.text;
     const origin = script ? name : `scenarios/${name}.json`;
@@ -243,6 +246,7 @@ class Site {
       document.body.toggleAttribute("data-door", false);
       return this.course?.admits(words) ?? true;
     };
+    playground.onExplained = () => playground.shown.offer.is_fixed && !this.course && window.app.failure.open();
     playground.onIntervention = () => this.course?.onIntervention();
     window.app.player.onMoment = () => this.course?.follow();
     return playground;

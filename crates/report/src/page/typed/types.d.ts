@@ -27,8 +27,17 @@ interface About {
   scenario: string; seed: string | null; verdict: string; digest: string; aliases?: Record<string, string>;
 }
 interface Sentence { at: { time: number; step: number; words: string } | null; text: string }
-interface Told { line: number; event: string; changes: string[]; mistakes: string[]; correction: string | null }
-interface Explained { why: number[]; told?: Told[]; moments: string[][]; conflicting: string[] }
+/** `Row` in `steps.rs`. */
+interface StepRow {
+  lines: number[]; number: number; event: string; effects: string[]; bugs: string[]; mistake: string[];
+  violation: string | null;
+}
+/** `last` is the line of the step that fails, and `brief` says which rows the first screen has. */
+interface Failure {
+  check: string; headline: string; reasons: string[]; required: string | null; cluster: string; bugs: string[];
+  repeat?: string; last: number | null; brief: boolean[]; steps: { rows: StepRow[]; cycle: [number, string] | null };
+}
+interface Explained { why: number[]; failure?: Failure; moments: string[][]; conflicting: string[] }
 interface Header extends Partial<Explained> {
   run: About; story: Sentence[]; lines_before?: number | null;
 }
@@ -111,7 +120,11 @@ declare class Run {
   edits: Edits;
   story: Sentence[];
   violation?: Row;
+  failure?: Failure;
   isExplained?: boolean;
+  rowsOf(at: number): Row[];
+  messageOf(row: Row): Message | undefined;
+  stateAfter(node: number, at: number): unknown;
   explain(explained: Explained): void;
   stepNumbered(number: number): number;
 }
@@ -129,6 +142,7 @@ declare class App {
   diagram: Diagram;
   diagrams: Diagram[];
   player: Player;
+  failure: FailureView;
   show(runs: Run[], parting: number): void;
   firstStep(): number;
   select(at: number): void;
@@ -141,6 +155,8 @@ declare const ON_THEIR_WAY: Set<string>;
 declare function byId(id: string): HTMLElement;
 declare function element<K extends keyof HTMLElementTagNameMap>(tag: K, text?: string, name?: string):
   HTMLElementTagNameMap[K];
+declare function textOf(value: unknown): string;
+declare function withFields(view: unknown): Record<string, unknown> | null | undefined;
 declare function nameOf(node: number): string;
 declare function seconds(time: number): string;
 declare function partingOf(runs: Run[], row: number): number;

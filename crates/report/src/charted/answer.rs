@@ -1,0 +1,101 @@
+//! Says in one sentence what a chart shows.
+
+use crate::charted::amounts::with_unit;
+use crate::charted::axis::AxisText;
+use crate::charted::dot::{Dot, Plot, Shown};
+use crate::charted::numbers::name_of_measured;
+use crate::charted::population::Population;
+use crate::sheet::capitalised;
+use crate::vocabulary::listed;
+use splitbrain_core::spec::story::some_of;
+use splitbrain_experiment::{ChartKind, has_order};
+
+/// A sentence follows no more series.
+const SERIES_MAX: usize = 3;
+
+pub(super) fn answer(plot: &Plot<'_>) -> String {
+    let file = &plot.experiment.file;
+    let measured = name_of_measured(plot);
+    if matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram) {
+        let median = |(series, all): &(usize, Population)| {
+            Some(format!("{} for {}", with_unit(file, all.percentile(50)?), plot.labels[*series]))
+        };
+        return match &Vec::from_iter(Population::all(plot).iter().filter_map(median))[..] {
+            [] => format!("Most runs have no {measured}"),
+            medians => format!("The median of the {measured} is {}", some_of(medians)),
+        };
+    }
+
+    let points = Vec::from_iter(plot.shown.iter().filter_map(|shown| Some((shown, shown.dot?))));
+    let by_value = |one: &&(&Shown, Dot), other: &&(&Shown, Dot)| one.1.value.total_cmp(&other.1.value);
+    let Some((lowest, highest)) = points.iter().min_by(by_value).zip(points.iter().max_by(by_value)) else {
+        return format!("No run has a value for the {measured}");
+    };
+    let (subject, value) = (capitalised(&measured), |dot: Dot| value_of(plot, dot));
+    if value(lowest.1) == value(highest.1) {
+        let place = match points.len() {
+            some if some < plot.shown.len() => " where there is a value",
+            1 => "",
+            _ => " at every point",
+        };
+        return format!("{subject}: {}{place}", value(lowest.1));
+    }
+    along_the_axis(plot, &points).map(|course| format!("{subject}: {course}")).unwrap_or_else(|| {
+        let [lowest, highest] =
+            [lowest, highest].map(|(shown, dot)| format!("{} for {}", value(*dot), place(plot, shown)));
+        format!("{subject}: from {lowest} to {highest}")
+    })
+}
+
+fn value_of(plot: &Plot<'_>, dot: Dot) -> String {
+    let bound = if dot.is_lower_bound { "at least " } else { "" };
+    format!("{bound}{}", with_unit(&plot.experiment.file, dot.value))
+}
+
+/// Follows each series from the first position to the last, unless its ends would hide a peak or a dip.
+fn along_the_axis(plot: &Plot<'_>, points: &[(&Shown, Dot)]) -> Option<String> {
+    let (experiment, file) = (plot.experiment, &plot.experiment.file);
+    let axis = file.x.as_ref().filter(|axis| has_order(axis) && file.chart != ChartKind::Heat)?;
+    let position = |point: &(&Shown, Dot)| experiment.xs[point.0.number.x].0;
+    let all = Vec::from_iter(points.chunk_by(|one, next| one.0.number.series == next.0.number.series));
+
+    let (mut courses, mut ends) = (Vec::new(), Vec::new());
+    for series in all.iter().filter(|_| all.len() <= SERIES_MAX) {
+        let first = series.iter().min_by(|one, other| position(one).total_cmp(&position(other)))?;
+        let last = series.iter().max_by(|one, other| position(one).total_cmp(&position(other)))?;
+        let (low, high) = (first.1.value.min(last.1.value), first.1.value.max(last.1.value));
+        let slack = (high - low).max(high / 10.0) / 5.0;
+        if series.iter().any(|(_, dot)| !(low - slack..=high + slack).contains(&dot.value)) {
+            return None;
+        }
+
+        let course = match (value_of(plot, first.1), value_of(plot, last.1)) {
+            (from, to) if from == to => format!("no change from {from}"),
+            (from, to) if first.1.value < last.1.value => format!("up from {from} to {to}"),
+            (from, to) => format!("down from {from} to {to}"),
+        };
+        let name = &plot.labels[first.0.number.series];
+        courses.push(if all.len() > 1 { format!("{course} for {name}") } else { course });
+        ends.push((first.0.number.x, last.0.number.x));
+    }
+
+    ends.dedup();
+    let ([(first, last)], text) = (&ends[..], AxisText::of_x(experiment)?) else { return None };
+    let (from, to) = (text.with_unit(*first), text.with_unit(*last));
+    (first != last).then(|| format!("{}, with the {} going from {from} to {to}", listed(courses), axis.name))
+}
+
+/// Names a point by what sets it apart from the others.
+fn place(plot: &Plot<'_>, Shown { number, .. }: &Shown) -> String {
+    let (experiment, file) = (plot.experiment, &plot.experiment.file);
+    let series = (file.series.len() > 1).then(|| plot.labels[number.series].clone());
+    let x = file.x.as_ref().zip(AxisText::of_x(experiment)).map(|(axis, text)| (axis, text.with_unit(number.x)));
+    let is_heat = file.chart == ChartKind::Heat;
+    let y = file.y.as_ref().zip(AxisText::of_y(experiment)).filter(|_| is_heat);
+    let y = y.map(|(axis, text)| (axis, text.with_unit(number.y)));
+
+    let positions = x.into_iter().chain(y).filter(|(_, label)| !label.is_empty());
+    let positions =
+        positions.map(|(axis, label)| if has_order(axis) { format!("{} {label}", axis.name) } else { label });
+    Vec::from_iter(series.into_iter().chain(positions)).join(" with ")
+}

@@ -1,0 +1,83 @@
+//! The times in which a run has not served its clients.
+
+use crate::account::BETWEEN_STEPS;
+use crate::table::number;
+use crate::vocabulary::listed;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::story::{Moment, Sentence};
+use splitbrain_engine::observe::requests::Requests;
+use splitbrain_engine::observe::summary::Summary;
+use std::ops::Range;
+
+/// Nobody notices a shorter outage, nor one that is less than so many times as long as a usual request.
+const NOTICED_MIN: Nanos = Nanos::from_millis(100);
+const NOTICED_FACTOR: u64 = 10;
+/// A sentence names no more outages.
+const NAMED_MAX: usize = 3;
+
+/// The outages that a client would notice.
+pub(crate) struct Outages<'r> {
+    requests: &'r Requests,
+    all: Vec<Range<Nanos>>,
+}
+
+impl<'r> Outages<'r> {
+    pub fn of(requests: &'r Requests, summary: &Summary) -> Self {
+        let usual = summary.clients.percentile(50).unwrap_or(requests.timeout);
+        let mut all = requests.outages((usual * NOTICED_FACTOR).max(NOTICED_MIN).min(requests.timeout));
+
+        // Every cluster needs a moment for its first election.
+        let first_success = requests.counted().find(|request| request.outcome.is_success()).map(|request| request.end);
+        let is_start = |outage: &Range<Nanos>| Some(outage.end) == first_success && length(outage) < requests.timeout;
+        all.retain(|outage| !is_start(outage));
+        Outages { requests, all }
+    }
+
+    /// Returns a clause such as "no request succeeded from 3.00s to 8.01s".
+    pub fn clause(&self) -> Option<String> {
+        let longest = self.all.iter().max_by_key(|outage| length(outage))?;
+        let subject = if self.all.iter().any(|it| self.has_reads(it)) { "only local reads" } else { "no request" };
+        if self.all.len() <= NAMED_MAX {
+            return Some(format!("{subject} succeeded {}", listed(self.all.iter().map(|outage| self.period(outage)))));
+        }
+        let (count, total) = (number(self.all.len() as u64), Nanos(self.all.iter().map(|it| length(it).0).sum()));
+        let longest = self.period(longest);
+        Some(format!("{subject} succeeded during {count} outages of {} in all, the longest {longest}", total.rounded()))
+    }
+
+    /// Returns the longest outages as events of the story.
+    pub fn events(&self) -> Vec<Sentence> {
+        let mut longest = self.all.clone();
+        longest.sort_by_key(|outage| std::cmp::Reverse(length(outage)));
+        let event = |outage: &Range<Nanos>| {
+            let subject = if self.has_reads(outage) { "only local reads succeed" } else { "no request succeeds" };
+            Sentence::event(Moment::new(outage.start, BETWEEN_STEPS), format!("{subject} until {}", self.end(outage)))
+        };
+        longest.iter().take(NAMED_MAX).map(event).collect()
+    }
+
+    /// Returns the longest latency, if clients would notice it and no outage explains it.
+    pub fn long_wait(&self) -> Option<Nanos> {
+        let longest = self.requests.measured().filter_map(|request| request.latency()).max()?;
+        let explained = self.all.iter().map(length).max().unwrap_or_default();
+        (longest > (explained + self.requests.timeout) * 2).then_some(longest)
+    }
+
+    fn has_reads(&self, outage: &Range<Nanos>) -> bool {
+        self.requests.counted().any(|it| it.outcome.is_success() && outage.start < it.end && it.end < outage.end)
+    }
+
+    fn period(&self, outage: &Range<Nanos>) -> String {
+        let start = if outage.start == Nanos::ZERO { "the start".to_owned() } else { outage.start.rounded() };
+        format!("from {start} to {}", self.end(outage))
+    }
+
+    fn end(&self, outage: &Range<Nanos>) -> String {
+        let time = outage.end.rounded();
+        if outage.end == self.requests.window.end { format!("the end at {time}") } else { time }
+    }
+}
+
+fn length(outage: &Range<Nanos>) -> Nanos {
+    outage.end - outage.start
+}
