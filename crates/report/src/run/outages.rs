@@ -78,6 +78,11 @@ impl<'r> Outages<'r> {
     }
 }
 
+/// Returns whether a client would notice a wait.
+pub(super) fn is_noticed(wait: Nanos, usual: Nanos) -> bool {
+    wait >= (usual * NOTICED_FACTOR).max(NOTICED_MIN)
+}
+
 fn length(outage: &Range<Nanos>) -> Nanos {
     outage.end - outage.start
 }

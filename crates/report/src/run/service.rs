@@ -1,5 +1,6 @@
 //! The lines of a report about what the clients got, and about the leaders.
 
+use super::outages::is_noticed;
 use crate::requests;
 use crate::table::{count, number};
 use splitbrain_core::node::Nanos;
@@ -29,6 +30,11 @@ pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }
     }
     if let Some(median) = table.latencies().percentile(50).filter(|it| !it.is_lower_bound && it.time > Nanos::ZERO) {
         line += &format!("; the median took {}", median.time.rounded());
+        // Clients that wait through an outage lose no request.
+        let slowest = table.measured().filter_map(|request| request.latency()).max().unwrap_or_default();
+        if is_noticed(slowest, median.time) {
+            line += &format!(", and the slowest {}", slowest.rounded());
+        }
     }
 
     let network = &scenario.file.network;
