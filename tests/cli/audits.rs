@@ -52,7 +52,7 @@ fn a_change_of_members_waits_for_no_pause_and_no_write() {
         ("paxos-idle.yaml", "{n1,n3}"),
     ] {
         let story = expect(0, "run", case, "").out;
-        assert!(story.contains(&format!("the log proposes the members {members} at")), "{story}");
+        assert!(story.contains(&format!(" proposes the members {members}")), "{story}");
     }
 }
 

@@ -213,7 +213,9 @@ impl<'r> Teller<'r> {
                 TraceEvent::Wrote { barrier: true, .. } => ActionKind::Sync,
                 _ => ActionKind::Change,
             };
-            Some(Action { text: self.effect(line)?, kind })
+            let is_bare = matches!(self.recording.lines[line].what, TraceEvent::Fact { .. })
+                && self.recording.words_of(line).is_none();
+            Some(Action { text: format!("{}{}", if is_bare { "reports " } else { "" }, self.effect(line)?), kind })
         };
         let (effects, timers) = (self.effects(line), &self.recording.timers_set);
         let earlier = timers.partition_point(|(before, _)| *before <= line);

@@ -58,8 +58,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let path = args.out.clone().unwrap_or_else(|| PathBuf::from(format!("{name}{seeded}.html")));
     write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
     let path = path.display().to_string();
-    let steps = number(finished.summary.last_step());
-    let mut lines = vec![format!("written    {}: {steps} steps", quoted_path(&path))];
+    // The picture of a failure numbers its own steps.
+    let steps = failure.is_none().then(|| format!(": {} steps", number(finished.summary.last_step())));
+    let mut lines = vec![format!("written    {}{}", quoted_path(&path), steps.unwrap_or_default())];
     if let Some(divergence) = &divergence {
         lines.push(format!("difference from step {} on, where the page opens", number(divergence.step())));
     } else if let Some(headline) = failure {

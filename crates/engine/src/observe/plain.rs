@@ -21,7 +21,12 @@ fn field(text: &str) -> Option<String> {
 
     Some(match value {
         "true" => name,
-        "false" => format!("not {name}"),
+        "false" => match name.split_once(' ') {
+            Some(("is", rest)) => format!("is not {rest}"),
+            Some(("has", _)) => format!("{name}: no"),
+            _ if name.ends_with('s') => format!("{name}: no"),
+            _ => format!("not {name}"),
+        },
         "None" => format!("no {name}"),
         hash if hash.len() >= HASH_DIGITS && hash.bytes().all(|digit| digit.is_ascii_digit()) => return None,
         _ => format!("{name} {}", without_braces(value)),
@@ -94,6 +99,7 @@ mod tests {
                 "A (b [C (d 1, no e), F (g)], h {n1,n2})",
             ),
             ("Applied { index: i2, state: 4348463913139213701 }", "Applied (index i2)"),
+            ("Served { is_final: false, writes: false }", "Served (is not final, writes: no)"),
             ("Sum { of: 4348463913139213701 } to n1", "Sum to n1"),
         ] {
             assert_eq!(without_braces(debug), plain);

@@ -52,7 +52,7 @@ fn remark_on(node: NodeId, fact: &LogFact) -> Option<Remark> {
         LogFact::Appended { entry, .. } | LogFact::Accepted { entry, .. } if entry.term == Term(0) => return None,
         LogFact::Appended { index, entry } | LogFact::Accepted { index, entry } => match entry.command {
             Command::Configure(members) | Command::Reconfigure(members, _) => {
-                Remark::once(format!("the log proposes the members {members} at {index}"))
+                Remark::once(format!("entry {} proposes the members {members}", index.0))
             }
             Command::Noop | Command::Apply(..) | Command::Opaque(_) => return None,
         },

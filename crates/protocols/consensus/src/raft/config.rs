@@ -127,9 +127,9 @@ impl Config {
         let timeout = u128::from(self.election_timeout.min.0);
         let drift = u128::from(self.clock_drift).min(MILLION);
 
-        let lease = timeout * (MILLION - drift) / (MILLION + drift);
-        planted!(self.bugs, Bug::LeaseIgnoresDrift => let lease = timeout);
-        Nanos(lease as u64)
+        let lease = Nanos((timeout * (MILLION - drift) / (MILLION + drift)) as u64);
+        planted!(self.bugs, Bug::LeaseIgnoresDrift => let lease = self.election_timeout.min);
+        lease
     }
 
     /// Returns how many batches of requests may be ahead of a client.
