@@ -71,7 +71,7 @@ fn properties_are_judged_over_all_seeds() {
         .with("t/no/singleton_driver_a", &assertion("sometimes", false, true, true))
         .with("t/yes/singleton_driver_b", &assertion("sometimes", true, true, true));
     let report = project.expect("sweep s.json --seeds 0..8", 0, "sometimes  all is well");
-    assert!(report.contains("singleton_driver_a") && !report.contains("in 8 seeds"), "{report}");
+    assert!(report.contains("singleton_driver_a") && !report.contains("passed in 8 seeds"), "{report}");
 }
 
 #[test]

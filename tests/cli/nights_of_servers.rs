@@ -65,7 +65,7 @@ fn a_restart_in_a_narrow_window_is_followed_to_its_call() {
     build("s/requests % 5 == 0/requests % 7 == 0/");
     project.expect("replay found", 1, r#""function":"rewrite < main""#);
     build("s/^    MUST(ftruncate(ledger, 0));//");
-    let report = project.expect("replay found", 0, " is fixed: ");
+    let report = project.expect("replay found --verbose", 0, " is fixed: ");
     assert!(report.contains("write currentLog in rewrite < main"), "{report}");
 }
 

@@ -211,7 +211,7 @@ fn a_packed_failure_can_be_inspected_after_its_program_has_gone() {
     let shown = debug(&elsewhere, &report, "-ex 'p requests' -ex 'thread 2' -ex 'bt full' -ex 'info sharedlibrary'");
     assert!(["$1 = 3", "marker = 4711"].iter().all(|part| shown.contains(part)) && !shown.contains(" No "), "{shown}");
 
-    elsewhere.expect("view p.tar.gz -o page.html", 0, "violation ");
+    elsewhere.expect("view p.tar.gz -o page.html", 0, "the page opens with its steps: n1 dies");
     assert!(elsewhere.0.join("page.html").is_file());
     assert_eq!(elsewhere.expect("replay p.tar.gz p.tar.gz", 1, "").matches("the run is the same").count(), 2);
     elsewhere.expect("inspect p.tar.gz -- cat k1", 2, "the archive lacks `cat`");

@@ -189,7 +189,7 @@ fn coverage(
     sheet.add("places", [format!("{seen} seen, {hit} hit by {}", count(strikes, "strike"))].into_iter().chain(tried));
     sheet.add(
         "threads",
-        [format!("{} stalled and went on, which makes races likelier, but excludes none", number(stalls))],
+        [format!("were stalled {}, which makes races likelier, but excludes none", count(stalls, "time"))],
     );
     if crash_states > 0 {
         sheet.detail(

@@ -166,11 +166,11 @@ fn evidence_of(findings: &Findings) -> (Vec<String>, Value) {
     let missing = if interrupt::is_set() { Vec::new() } else { list("missing", unreached) };
     let tried = [
         format!(
-            "tried    {pairs_tried} of {pairs} pairs of a fault and one of {} near the failure, among {}",
+            "tried    {pairs_tried} of the {pairs} faults that fit the {} near the failure; the search had {} in all",
             count(places.len() as u64, "place"),
             count(*strikes, "strike")
         ),
-        format!("threads  {} stalled and went on, which makes races likelier, but excludes none", number(*stalls)),
+        format!("threads  were stalled {}, which makes races likelier, but excludes none", count(*stalls, "time")),
     ];
     ([missing, tried.into()].concat(), json)
 }
