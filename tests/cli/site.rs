@@ -103,6 +103,7 @@ fn a_link_is_a_run_that_the_program_repeats() {
 #[ignore = "needs the site and Chromium"]
 fn the_editor_has_the_errors_of_the_program_and_a_chart_its_numbers() {
     let mut tab = Tab::open(&serve());
+    tab.select("examples", "raft/happy-path");
     tab.click("#edit");
     let wrong = "protocol: raft\nnodes: 3\nfaults:\n  - crash laeder at 1s\n";
     tab.run_edited(wrong);
@@ -215,7 +216,9 @@ fn the_text_of_a_link_stays_text_and_no_labels_overlap() {
 #[ignore = "needs the site and Chromium"]
 fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
     let mut tab = Tab::open(&serve());
-    tab.click("#door-scripts [href$=saga]");
+    tab.click("#door-script");
+    tab.wait_for("document.body.dataset.script === '' && !document.body.dataset.busy");
+    tab.select("examples", "saga.js");
     tab.wait_for("document.body.dataset.script === '' && !document.body.dataset.busy");
     assert!(tab.text("#verdict").starts_with("pass"), "{}", tab.text("#verdict"));
 
@@ -277,11 +280,11 @@ fn the_front_door_moves_and_leads_on() {
         let mut tab = Tab::of_size(&serve(), size);
         let at_first = tab.text("#clock");
         tab.wait_for(&format!("byId('clock').textContent != '{at_first}' && document.querySelector('.message')"));
-        for part in ["#cluster", "#door-what", "#door-lessons", "#door-scripts", "#door-install"] {
+        for part in ["#cluster", "#door-what", "#door-lesson", "#door-script", "#door-install"] {
             tab.assert_visible(part);
         }
         tab.photograph(&format!("door-{}", size[0]));
-        assert_eq!(tab.evaluate("fetch(byId('door-install').href).then((answer) => answer.ok)"), true);
+        assert_eq!(tab.evaluate("fetch(byId('door-install').parentNode.href).then((answer) => answer.ok)"), true);
 
         let titles = tab.texts("#examples optgroup[label='raft: planted bugs'] option");
         assert!(titles.len() > 20 && titles.iter().all(|title| title.contains(' ')), "{titles:?}");
