@@ -68,8 +68,11 @@ fn a_fix_that_moves_the_window_or_makes_the_code_rarer_is_none() {
     build(&project, "-DEVERY=1000");
     project.expect("replay found --search 20", 4, " in checkpoint < main` again");
 
+    build(&project, "-DRIGHT -DOMITS=40");
+    project.expect("replay found", 1, "still fails");
+
     build(&project, "-DRIGHT");
-    let report = project.expect("replay found --search 20", 0, "sync state.tmp in checkpoint < main");
+    let report = project.expect("replay found --search 20 --verbose", 0, "sync state.tmp in checkpoint < main");
     assert!(report.contains("  tried    ") && !report.contains('%'), "{report}");
     project.expect("replay found --search 2", 4, "may decide");
 }
@@ -89,7 +92,7 @@ fn an_interrupted_replay_says_how_far_it_has_come() {
 
     shell(&project, &format!("kill -INT {}", child.id()));
     let Ran { code, out, .. } = child.wait_with_output().unwrap().into();
-    assert!(code == 130 && out.contains("cannot tell") && out.contains("pairs of these places"), "{out}");
+    assert!(code == 130 && out.contains("cannot tell") && out.contains(" places near the failure"), "{out}");
 }
 
 #[test]

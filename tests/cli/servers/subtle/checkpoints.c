@@ -1,6 +1,7 @@
 // A log with checkpoints. The bug: a checkpoint is not synced before it replaces the log.
 // -DLOG adds a line; -DEVERY=N changes the interval; -DWRONG syncs only the folder;
 // -DLATE syncs the checkpoint after its rename; -DRIGHT repairs it.
+// -DOMITS=N with -DRIGHT omits the sync of every Nth checkpoint since the start.
 // -DSKIPS_SYNCS adds another bug: every sixteenth write to the log is not synced.
 #include "net.h"
 #ifndef EVERY
@@ -12,7 +13,11 @@ static void checkpoint(void) {
     int f = open("state.tmp", O_WRONLY | O_CREAT | O_TRUNC, 0644);
     MUST(f >= 0 && write(f, state, sizeof state) == sizeof state);
 #ifdef RIGHT
-    MUST(!fsync(f));
+#ifdef OMITS
+    static int count;
+    if (++count % OMITS)
+#endif
+        MUST(!fsync(f));
 #endif
     MUST(!rename("state.tmp", "state"));
 #ifdef LATE

@@ -1,14 +1,14 @@
 //! Executes a run of servers, and those that check its result.
 
 use super::blame::Blame;
-use super::cluster::Cluster;
+use super::cluster::{Cluster, TIMEOUTS_MAX};
 use super::coverage::{Calls, Coverage, Guilty, injection};
 use super::crash_states::{self, Alarm};
 use super::faults::{Position, loss};
 use super::list::List;
 use super::mutation::{Mutation, start_of};
 use super::nemesis::{Source, Striker};
-use super::turn::{Blow, Turn};
+use super::turn::{Blow, Turn, Wish};
 use super::watch::failpoint_at;
 use super::{MILLISECOND, Order, Servers, names, next_milli};
 use crate::hunt::Hunt;
@@ -32,9 +32,6 @@ const WARY_EVERY: u64 = 32;
 
 /// Alarms of the same form get this many ordinary runs. If these pass, the server only fails when it is alone.
 const CONFIRMATIONS_MAX: u32 = 2;
-
-/// The nemesis ends a run after its last turn, and at the latest after this many timeouts.
-const TIMEOUTS_MAX: u64 = 1000;
 
 /// A new process costs as much as so many turns of threads.
 const WORK_OF_START: u64 = 1500;
@@ -89,7 +86,9 @@ impl Servers<'_> {
         if is_wary && is_worth_repeating(&trial.finished.summary, &trial.finished.verdict) {
             trial = self.checked(trial);
         }
-        let mut coverage = self.coverage_of(&trial, cluster);
+        // No other run gets to the places of old age, so their pairs could not be tried.
+        let is_aging = job.order.as_ref().is_some_and(|order| order.wishes.contains(&Wish::Age));
+        let mut coverage = if is_aging { Coverage::default() } else { self.coverage_of(&trial, cluster) };
         let (job, summary) = (trial.job.clone(), trial.finished.summary.clone());
         let mut record = job.record(self.plan(job.plan), &*trial.drawn, None, summary);
 

@@ -68,6 +68,8 @@ pub enum Position {
     BeforeNextSync,
     /// The damage that a rare call prepares often happens at a common one.
     Later,
+    /// Clients rely on it once a write is acknowledged, and further writes may cover its loss.
+    AfterNextWrite,
 }
 
 /// Random values for the `choice` of a power failure. They cover all kinds of loss equally, and are short to type.
@@ -79,7 +81,7 @@ pub fn random_disk(draws: &mut Stream) -> u32 {
 
 pub const KEEPS_NOTHING: u32 = 0;
 const KEEPS_DATA: u32 = 1;
-const KEEPS_NAMES: u32 = 2;
+pub const KEEPS_NAMES: u32 = 2;
 const KEEPS_ALL_BUT_ONE: u32 = 3;
 
 pub const fn fault(action: FailpointAction, position: Position) -> PlaceFault {

@@ -3,15 +3,16 @@
 mod sequels;
 
 use super::cluster::{Cluster, LONG, WARM_UP};
-use super::faults::{KEEPS_NOTHING, PlaceFault, Position};
+use super::faults::{KEEPS_NAMES, KEEPS_NOTHING, PlaceFault, Position, loss};
 use super::list::List;
 use super::mutation::end_of;
 use super::steps::are_costly;
 use super::turn::{Blow, Change, Moment, Quarry, STRIKES_MAX, Turn, Wish, catch_up};
 use super::watch::Watch;
 use super::{MILLISECOND, in_millis, next_milli};
+use crate::hunt::strategy::pick;
 use sequels::{Lag, Stage};
-use splitbrain_core::node::failpoints::FailpointAction::Error;
+use splitbrain_core::node::failpoints::FailpointAction::{CrashAll, Error};
 use splitbrain_core::node::failpoints::{Observed, ObservedCall};
 use splitbrain_core::node::{Nanos, Purpose, Stream};
 use splitbrain_engine::faults::declared::Fault;
@@ -226,6 +227,7 @@ impl Game {
         let waits_until = match quarry {
             Quarry::Again(rest) if has_struck && !rest.is_empty() => self.busy_until + self.cluster.aftermath(),
             _ if has_struck => Nanos::ZERO,
+            Quarry::OutOfRoutine if self.watch.is_old() => Nanos::ZERO,
             _ => window.end,
         };
         let longest = self.cluster.timeout * (LONG.end() / 10) + self.cluster.aftermath();
@@ -264,6 +266,10 @@ impl Game {
 
         match (quarry, &mut self.source) {
             (Quarry::Stall(place, fault), _) if waited.is_some() && call.place.id == *place => Some(blow(*fault, None)),
+            (Quarry::OutOfRoutine, _) if waited.is_some() && self.watch.is_out_of_routine => {
+                let disk = pick(&[KEEPS_NOTHING, KEEPS_NAMES], &mut self.draws);
+                Some(blow(loss(CrashAll, Position::AfterNextWrite, disk), None))
+            }
             (Quarry::Again(rest), Source::Script(_, first)) => {
                 let is_due = first.is_none() || waited.is_some() || !self.watch.is_busy(call);
                 let own = rest.pop_front_if(|own| is_due && own.fits(observed, &self.watch, first.is_none()))?;

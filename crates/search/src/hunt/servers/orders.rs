@@ -5,7 +5,7 @@ use super::cluster::Cluster;
 use super::corpus::Stake;
 use super::list::Share;
 use super::mutation::{Crowding, Mutation};
-use super::steps::{Form, Step, are_costly};
+use super::steps::{Form, RESTART, Step, are_costly};
 use super::turn::Wish;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;
@@ -20,6 +20,9 @@ const STALLS_IN_A_ROW: usize = 8;
 const GUEST_ONE_IN: usize = 6;
 /// In an aimed hunt, one of this many has the stored scenario. That doubles if it knows no place.
 const STORED_ONE_IN: usize = 4;
+/// And in one of this many, which is none of those, the servers grow old.
+const AGING_ONE_IN: usize = 12;
+const FIRST_AGING: usize = 7;
 /// While basic episodes are waiting, one of this many runs begins with a random one.
 const RANDOM_ONE_IN: usize = 5;
 /// One of this many other runs begins with a pair instead.
@@ -66,7 +69,11 @@ impl Servers<'_> {
         let basic = self.waiting.pop_front_if(|_| is_basic);
         let seed = self.ordinary_seed.filter(|_| basic.is_some()).unwrap_or(seed);
 
+        // A wrong fix can fail only after long work. The restart shows what an old server has stored.
+        let is_aging = self.aim.is_some() && self.roles.has_failpoints && self.runs % AGING_ONE_IN == FIRST_AGING;
+        let restart = Wish::Episode { steps: vec![RESTART], form: Form::Plain, strikes: false };
         let wishes = match guest {
+            None if is_aging => repeat_n(Wish::Age, count).chain([restart]).collect(),
             None => self.wishes(basic, count, &cluster, draws),
             Some(_) if !self.roles.has_failpoints || draws.below(2) == 0 => Vec::new(),
             Some(_) => (0..count).map(|_| pick(&[Wish::Stall, Wish::Stall, Wish::Pair], draws)).collect(),

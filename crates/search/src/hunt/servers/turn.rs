@@ -1,6 +1,6 @@
 //! A *turn* is one disturbance of a cluster that serves: perhaps an episode or lagging nodes, and up to three strikes.
 
-use super::cluster::{CATCH_UP, Cluster};
+use super::cluster::{CATCH_UP, Cluster, TIMEOUTS_MAX};
 use super::corpus::{Pair, Stake};
 use super::faults::Position::{After, Before};
 use super::faults::{Class, PlaceFault, Sequel, fault};
@@ -89,6 +89,8 @@ pub enum Wish {
     FirstStart,
     /// A thread stalls at any place, and goes on.
     Stall,
+    /// The servers grow old undisturbed. The power fails soon after they break their routine, as by omitting a sync.
+    Age,
     /// An episode, with or without strikes at the rare places that it reaches.
     Episode { steps: Vec<Step>, form: Form, strikes: bool },
 }
@@ -104,6 +106,7 @@ pub enum Quarry {
         step: Option<Nanos>,
     },
     Stall(PlaceId, PlaceFault),
+    OutOfRoutine,
     Again(VecDeque<Blow>),
 }
 
@@ -121,6 +124,7 @@ impl Wish {
         let mut turn = Turn { luck: draws.next_word(), ..Turn::default() };
         let quarry = match self {
             Wish::Stall => stall(&mut turn, list, moment, draws),
+            Wish::Age => Quarry::OutOfRoutine,
             Wish::Episode { steps, form, strikes } => {
                 let quarry = if strikes { listed(&mut Turn::default(), list, moment, draws) } else { Quarry::Nothing };
                 (turn.steps, turn.form) = (steps, form);
@@ -192,6 +196,7 @@ impl Quarry {
             Quarry::Nothing | Quarry::Listed { step: None, .. } => Nanos::ZERO,
             Quarry::Listed { levels, step: Some(step), .. } => *step * levels.len() as u64 + cluster.timeout,
             Quarry::Stall(..) => cluster.timeout,
+            Quarry::OutOfRoutine => cluster.timeout * TIMEOUTS_MAX,
             Quarry::Again(_) => cluster.aftermath(),
         }
     }

@@ -2,6 +2,7 @@
 
 use super::cluster::Cluster;
 use super::corpus::Stake;
+use super::faults::Class;
 use super::{MILLISECOND, in_millis};
 use splitbrain_core::node::failpoints::{FailpointAction, Milestone, Observed, ObservedCall, Selector, Side};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId};
@@ -14,6 +15,12 @@ const FEW_WRITES: u64 = 3;
 const MEMORY: u64 = 4;
 /// A place with fewer calls in a run is not on the path of a request.
 const BUSY_MIN: u64 = 4;
+/// Two changes of the disk break the routine if both are this many times as frequent as their sequence.
+const ROUTINE: u64 = 8;
+/// A sequence that keeps coming is a part of the routine.
+const BREAKS_MAX: u64 = 3;
+/// This many calls take a small server one or two CPU seconds.
+const CALLS_OF_OLD_AGE: u64 = 10_000;
 
 #[derive(Clone, Default)]
 pub struct Watch {
@@ -28,6 +35,11 @@ pub struct Watch {
     /// The usual time between two acknowledged writes.
     pace: Option<Nanos>,
     calls: SortedMap<PlaceId, u64>,
+    /// For each node, its latest change of the disk. For two such places, how often one has followed the other.
+    latest: SortedMap<NodeId, PlaceId>,
+    sequences: SortedMap<(PlaceId, PlaceId), u64>,
+    /// Whether the latest call is a change of the disk that is new, or comes after another one than usual.
+    pub is_out_of_routine: bool,
 }
 
 impl Watch {
@@ -52,7 +64,23 @@ impl Watch {
     }
 
     pub fn count(&mut self, call: &ObservedCall) {
-        *self.calls.entry(call.place.id).or_default() += 1;
+        let place = call.place.id;
+        *self.calls.entry(place).or_default() += 1;
+
+        self.is_out_of_routine = false;
+        if Class::of(call.place.call).changes_disk()
+            && let Some(before) = self.latest.insert(call.node, place)
+        {
+            let count = self.sequences.entry((before, place)).or_default();
+            *count += 1;
+            let is_rare = *count <= BREAKS_MAX && *count * ROUTINE <= self.calls[&before].min(self.calls[&place]);
+            self.is_out_of_routine = (is_rare || self.calls[&place] == 1) && !self.down.contains(&call.node);
+        }
+    }
+
+    /// Returns whether the servers have worked for as long as a hunt can afford.
+    pub fn is_old(&self) -> bool {
+        self.calls.values().sum::<u64>() >= CALLS_OF_OLD_AGE
     }
 
     /// Returns whether a call is ordinary work: its server is ready, and its place comes with most requests.

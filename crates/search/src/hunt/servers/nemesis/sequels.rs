@@ -52,6 +52,8 @@ enum Calls {
     /// The blow strikes at the next sync of its node, or at the call after so many.
     NextSync,
     Later(u64),
+    /// It strikes at the first call after this number of acknowledged writes.
+    AfterWrites(u64),
     /// The power fails before the server can repeat a failed call, if that is after this time.
     Repetition(PlaceId, Nanos),
     /// So many further reads fail.
@@ -123,6 +125,8 @@ impl Game {
             Position::Before | Position::After => return Some(self.arm(open, observed, fault, fault.side())),
             Position::BeforeNextSync => Calls::NextSync,
             Position::Later => Calls::Later(open.draws.below(REACH)),
+            // One may have been on its way already.
+            Position::AfterNextWrite => Calls::AfterWrites(self.watch.writes + pick(&[1, 2], &mut open.draws)),
         };
         let restart = self.restart_of(&call, self.watch.few_writes(&self.cluster));
         open.stage = Stage::Awaits(Restart { is_of_all: fault.action == CrashAll, calls: Some(calls), ..restart });
@@ -142,6 +146,9 @@ impl Game {
                 *left -= 1;
                 None
             }
+            Calls::AfterWrites(writes) if self.watch.writes >= *writes => {
+                Some(self.arm(open, observed, fault, Side::Before))
+            }
             Calls::Repetition(place, from) if call.place.id == *place && call.time >= *from => {
                 Some(self.arm(open, observed, PlaceFault { action: Crash, ..fault }, Side::Before))
             }
@@ -149,7 +156,7 @@ impl Game {
                 *left -= 1;
                 Some(failpoint_at(&observed.calls, self.quiet_until, Error, Side::Before, 0))
             }
-            Calls::NextSync | Calls::Repetition(..) | Calls::Reads(..) => None,
+            Calls::NextSync | Calls::AfterWrites(_) | Calls::Repetition(..) | Calls::Reads(..) => None,
         }
     }
 
