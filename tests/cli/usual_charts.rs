@@ -37,6 +37,20 @@ fn a_heat_map_is_the_same_from_options_and_from_a_short_file() {
 }
 
 #[test]
+fn a_chart_says_its_result_first() {
+    let here = folder("chart-answer");
+    let answer = |options: &str| {
+        let ran = in_folder(&here, &format!("chart raft {options} --seeds 0..2 {QUICK}"));
+        ran.out.lines().next().unwrap().to_owned()
+    };
+    assert_eq!(answer("--vary loss=0,0.01"), "The chart shows the availability at 100 % throughout.");
+    assert_eq!(
+        answer("--vary crashed=0,3"),
+        "The chart shows the availability falling from 100 % to 0 % as the number of crashed nodes goes from 0 to 3."
+    );
+}
+
+#[test]
 fn a_short_file_fits_the_schema_and_takes_short_names() {
     let here = folder("chart-short");
     let file = json!({

@@ -1,11 +1,10 @@
-//! Says in one sentence what a chart shows.
+//! Says in one sentence what a chart shows. What is measured is never its subject, because that name may be a plural.
 
 use crate::charted::amounts::with_unit;
 use crate::charted::axis::AxisText;
 use crate::charted::dot::{Dot, Plot, Shown};
 use crate::charted::numbers::name_of_measured;
 use crate::charted::population::Population;
-use crate::sheet::capitalised;
 use crate::vocabulary::listed;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_experiment::{ChartKind, has_order};
@@ -15,10 +14,12 @@ const SERIES_MAX: usize = 3;
 
 pub(super) fn answer(plot: &Plot<'_>) -> String {
     let file = &plot.experiment.file;
+    // A table says "latency, p99".
     let measured = name_of_measured(plot);
+    let measured = measured.split_once(", ").map_or(measured.clone(), |(name, which)| format!("{name} ({which})"));
     if matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram) {
         let median = |(series, all): &(usize, Population)| {
-            Some(format!("{} for {}", with_unit(file, all.percentile(50)?), plot.labels[*series]))
+            Some(format!("{} ({})", with_unit(file, all.percentile(50)?), plot.labels[*series]))
         };
         return match &Vec::from_iter(Population::all(plot).iter().filter_map(median))[..] {
             [] => format!("Most runs have no {measured}"),
@@ -31,19 +32,19 @@ pub(super) fn answer(plot: &Plot<'_>) -> String {
     let Some((lowest, highest)) = points.iter().min_by(by_value).zip(points.iter().max_by(by_value)) else {
         return format!("No run has a value for the {measured}");
     };
-    let (subject, value) = (capitalised(&measured), |dot: Dot| value_of(plot, dot));
+    let value = |dot: Dot| value_of(plot, dot);
     if value(lowest.1) == value(highest.1) {
         let place = match points.len() {
             some if some < plot.shown.len() => " where there is a value",
             1 => "",
-            _ => " at every point",
+            _ => " throughout",
         };
-        return format!("{subject}: {}{place}", value(lowest.1));
+        return format!("The chart shows the {measured} at {}{place}", value(lowest.1));
     }
-    along_the_axis(plot, &points).map(|course| format!("{subject}: {course}")).unwrap_or_else(|| {
+    along_the_axis(plot, &measured, &points).unwrap_or_else(|| {
         let [lowest, highest] =
-            [lowest, highest].map(|(shown, dot)| format!("{} for {}", value(*dot), place(plot, shown)));
-        format!("{subject}: from {lowest} to {highest}")
+            [lowest, highest].map(|(shown, dot)| format!("{} ({})", value(*dot), place(plot, shown)));
+        format!("The chart shows the {measured} ranging from {lowest} to {highest}")
     })
 }
 
@@ -53,7 +54,7 @@ fn value_of(plot: &Plot<'_>, dot: Dot) -> String {
 }
 
 /// Follows each series from the first position to the last, unless its ends would hide a peak or a dip.
-fn along_the_axis(plot: &Plot<'_>, points: &[(&Shown, Dot)]) -> Option<String> {
+fn along_the_axis(plot: &Plot<'_>, measured: &str, points: &[(&Shown, Dot)]) -> Option<String> {
     let (experiment, file) = (plot.experiment, &plot.experiment.file);
     let axis = file.x.as_ref().filter(|axis| has_order(axis) && file.chart != ChartKind::Heat)?;
     let position = |point: &(&Shown, Dot)| experiment.xs[point.0.number.x].0;
@@ -70,19 +71,20 @@ fn along_the_axis(plot: &Plot<'_>, points: &[(&Shown, Dot)]) -> Option<String> {
         }
 
         let course = match (value_of(plot, first.1), value_of(plot, last.1)) {
-            (from, to) if from == to => format!("no change from {from}"),
-            (from, to) if first.1.value < last.1.value => format!("up from {from} to {to}"),
-            (from, to) => format!("down from {from} to {to}"),
+            (from, to) if from == to => format!("staying at {from}"),
+            (from, to) if first.1.value < last.1.value => format!("rising from {from} to {to}"),
+            (from, to) => format!("falling from {from} to {to}"),
         };
         let name = &plot.labels[first.0.number.series];
-        courses.push(if all.len() > 1 { format!("{course} for {name}") } else { course });
+        courses.push(if all.len() > 1 { format!("{course} ({name})") } else { course });
         ends.push((first.0.number.x, last.0.number.x));
     }
 
     ends.dedup();
     let ([(first, last)], text) = (&ends[..], AxisText::of_x(experiment)?) else { return None };
     let (from, to) = (text.with_unit(*first), text.with_unit(*last));
-    (first != last).then(|| format!("{}, with the {} going from {from} to {to}", listed(courses), axis.name))
+    let (axis, courses) = (&axis.name, listed(courses));
+    (first != last).then(|| format!("The chart shows the {measured} {courses} as the {axis} goes from {from} to {to}"))
 }
 
 /// Names a point by what sets it apart from the others.
@@ -96,6 +98,6 @@ fn place(plot: &Plot<'_>, Shown { number, .. }: &Shown) -> String {
 
     let positions = x.into_iter().chain(y).filter(|(_, label)| !label.is_empty());
     let positions =
-        positions.map(|(axis, label)| if has_order(axis) { format!("{} {label}", axis.name) } else { label });
-    Vec::from_iter(series.into_iter().chain(positions)).join(" with ")
+        positions.map(|(axis, label)| if has_order(axis) { format!("{}: {label}", axis.name) } else { label });
+    Vec::from_iter(series.into_iter().chain(positions)).join(", ")
 }
