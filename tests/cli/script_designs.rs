@@ -17,9 +17,9 @@ fn with_script(name: &str, script: &str) -> PathBuf {
     folder
 }
 
-fn steps_in(report: &str) -> u32 {
-    let now = report.lines().find(|line| line.starts_with("now ")).expect(report);
-    now.rsplit(' ').nth(1).unwrap().parse().unwrap()
+/// Returns the number of the last step.
+pub fn steps_in(report: &str) -> u32 {
+    report.lines().rev().find_map(|line| line.get(..6)?.strip_suffix("  ")?.trim().parse().ok()).expect(report)
 }
 
 #[test]
@@ -63,10 +63,10 @@ fn a_stall_shrinks_to_the_steps_from_which_the_nodes_do_not_recover() {
 
 /// The file, the exit code of its hunt, and the check that fails.
 const DESIGNS: [(&str, i32, &str); 5] = [
-    ("vr", 1, "violated committed operations"),
-    ("percolator", 1, "violated a committed transaction is whole"),
-    ("snapshot", 1, "violated the snapshot has all the money"),
-    ("chord", 1, "violated every member has a live successor"),
+    ("vr", 1, "violated `committed operations"),
+    ("percolator", 1, "violated `a committed transaction is whole`"),
+    ("snapshot", 1, "violated `the snapshot has all the money`"),
+    ("chord", 1, "violated `every member has a live successor`"),
     ("outbox", 3, "`every order is published` does not become true"),
 ];
 

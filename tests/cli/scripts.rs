@@ -49,7 +49,8 @@ fn each_script_is_short_and_passes_until_it_has_its_mistake() {
         assert!(!expect_in(&folder, "hunt s.js --seeds 0..25", 0, "verdict    pass").contains("warning"));
 
         edit(&folder, mistake);
-        let report = expect_in(&folder, "hunt s.js --out small.json", 1, &format!("violated {check}"));
+        let quoted = if check.contains(' ') { format!("`{check}`") } else { check.to_owned() };
+        let report = expect_in(&folder, "hunt s.js --out small.json", 1, &format!("violated {quoted}"));
         assert!(report.contains("without any one of these steps"), "{report}");
         expect_in(&folder, "run small.json", 0, check);
         expect_in(&folder, &format!("explore s.js {bounds} --out path.json"), 1, &format!("violated: {check}"));

@@ -234,6 +234,8 @@ fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
     tab.click("#copy-link");
     let link = tab.evaluate("document.querySelector('#status a').href").as_str().unwrap().to_owned();
     let mut other = Tab::open(&link);
+    other.wait_for("app.failure.isOpen");
+    other.click("#to-cluster");
     other.save_and_repeat("violated");
     let ran = splitbrain(&["run", &link]);
     assert!(ran.code == 1 && other.text("#status").ends_with(ran.value("digest")), "{}{}", ran.out, ran.err);

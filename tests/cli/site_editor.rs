@@ -1,7 +1,7 @@
 //! Writes a script on the site, in Chromium. `site/build` must have built the site.
 
 use crate::chromium::{DESK, Tab};
-use crate::script_designs::design;
+use crate::script_designs::{design, steps_in};
 use crate::site::serve;
 use crate::site_lessons::PHONE;
 use crate::{expect_in, folder, splitbrain};
@@ -34,10 +34,7 @@ fn a_visitor_pastes_a_script_reloads_finds_its_bug_shares_it_and_repairs_it() {
 
         tab.click("#editor-run");
         let report = tab.text("#editor-result");
-        assert!(
-            report.contains("violated a committed transaction is whole") && report.contains("13 steps"),
-            "{report}"
-        );
+        assert!(report.contains("violated `a committed transaction is whole`") && steps_in(&report) == 13, "{report}");
         assert!(tab.text("#title").starts_with("percolator"), "{}", tab.text("#title"));
         for part in ["#editor-text", "#editor-result", "#editor-run", "#copy-link"] {
             tab.assert_visible(part);

@@ -4,7 +4,7 @@ use crate::steps::Steps;
 use crate::table::{count, number};
 use crate::told::Teller;
 use crate::trace;
-use crate::vocabulary::Vocabulary;
+use crate::vocabulary::{Vocabulary, check_in_words};
 use crate::why::Explanation;
 use splitbrain_core::node::Harness;
 use splitbrain_core::node::external::LogKind;
@@ -105,7 +105,7 @@ pub(crate) fn failure(reason: &Reason, evidence: &str) -> String {
     if reason.is_stall() {
         format!("never recovered: {evidence}")
     } else {
-        format!("violated {}: {evidence}", reason.check)
+        format!("violated {}: {evidence}", check_in_words(&reason.check))
     }
 }
 

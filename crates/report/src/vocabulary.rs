@@ -96,6 +96,11 @@ pub(crate) fn request_in_words(request: RequestId) -> String {
     format!("request {} of {}", request.sequence, request.client)
 }
 
+/// Returns the name of a check for use in a sentence. A user's name is often a sentence itself, and needs quotes.
+pub(crate) fn check_in_words(check: &str) -> String {
+    if check.contains(' ') { format!("`{check}`") } else { check.to_owned() }
+}
+
 /// Joins words with commas and a final "and".
 pub(crate) fn listed(words: impl IntoIterator<Item = impl ToString>) -> String {
     splitbrain_experiment::listed(words.into_iter().map(|word| word.to_string()).collect())

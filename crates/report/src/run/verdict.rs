@@ -5,7 +5,7 @@ use crate::account::Account;
 use crate::sheet::{Sheet, capitalised, sentence};
 use crate::table::{count, number};
 use crate::told::in_a_row;
-use crate::vocabulary::Vocabulary;
+use crate::vocabulary::{Vocabulary, check_in_words};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
@@ -47,9 +47,10 @@ pub fn failure(Finished { verdict, summary, .. }: &Finished, vocabulary: &Vocabu
     let (opening, reasons) = match (&summary.ending, verdict.kind) {
         (_, VerdictKind::Nondeterministic) => ("The run does not repeat".to_owned(), reasons),
         (Ending::Violated(violation), _) => {
+            let check = check_in_words(&violation.invariant);
             let opening = match violation.time {
-                Nanos::ZERO => format!("The run violated {}", violation.invariant),
-                time => format!("At {}, the run violated {}", time.rounded(), violation.invariant),
+                Nanos::ZERO => format!("The run violated {check}"),
+                time => format!("At {}, the run violated {check}", time.rounded()),
             };
             (opening, [&violation.evidence].into_iter().chain(reasons).collect())
         }

@@ -68,7 +68,8 @@ function bandsOf({ steps: { rows, cycle } }, run, isShown) {
 function phrasesOf({ lines, event, effects, mistake, violation }, run) {
   const { time } = run.steps[run.rows.stepOf[lines[0]]];
   const when = time > 0 ? `${(Math.floor(time / 1e6) / 1e3).toFixed(3)}s: ` : "";
-  const verdict = violation === "stalled" ? "The cluster never recovers." : `This violates ${violation}.`;
+  const check = violation?.includes(" ") ? `“${violation}”` : violation;
+  const verdict = violation === "stalled" ? "The cluster never recovers." : `This violates ${check}.`;
   return [
     { text: when + event, look: effects.length > 0 ? "cause" : "" },
     ...effects.map((text) => ({ text, look: "" })),
