@@ -64,7 +64,8 @@ fn a_restart_in_a_narrow_window_is_followed_to_its_call() {
     let build = |edit: &str| shell(&project, &format!("sed '{edit}' main.c >edited.c && cc -O1 -o ledger edited.c"));
     build("s/requests % 5 == 0/requests % 7 == 0/");
     project.expect("replay found", 1, r#""function":"rewrite < main""#);
-    build("s/^    MUST(ftruncate(ledger, 0));//");
+    // The ledger also forgets what follows its 1,024th record, so a fix must give each key one page.
+    build("s/^    MUST(ftruncate(ledger, 0));//; s/4096, (lseek.*/4096, message.key * 4096));/");
     let report = project.expect("replay found --verbose", 0, " is fixed: ");
     assert!(report.contains("write currentLog in rewrite < main"), "{report}");
 }

@@ -66,6 +66,8 @@ fn a_fix_that_moves_the_window_or_makes_the_code_rarer_is_none() {
     assert_eq!(Ran::from(repeated).code, 1, "{repeat}");
 
     build(&project, "-DEVERY=1000");
+    project.expect("replay found", 1, "still fails");
+    build(&project, "-DEVERY=1000000");
     project.expect("replay found --search 20", 4, " in checkpoint < main` again");
 
     build(&project, "-DRIGHT -DOMITS=40");
