@@ -91,8 +91,11 @@ fn the_lines_of_the_readme_work() {
     let faults = Vec::from_iter(list.split('`').skip(1).step_by(2));
     assert_eq!(faults.len(), 10);
 
+    let (here, example) = (folder("readme-phrases"), readme.split("```yaml").nth(1).unwrap());
     for fault in faults {
-        let ran = on_faults(&folder("readme-phrases"), &[fault], "validate it.yaml");
-        assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{fault}");
+        let without_faults = example.split("faults:").next().unwrap();
+        std::fs::write(here.join("it.yaml"), format!("{without_faults}faults:\n  - {fault}\n")).unwrap();
+        let ran = in_folder(&here, "run it.yaml --seed 1");
+        assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{fault}: {}", ran.out);
     }
 }
