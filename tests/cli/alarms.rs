@@ -64,7 +64,7 @@ fn operation(process: u32, f: &str, value: Value) -> [(u32, &str, &str, Value); 
 #[test]
 fn a_deaf_candidate_that_wins_every_vote_suspends_the_limits() {
     let report = passes("run", "hasty-candidate", &["-v"]).out;
-    assert!(report.contains("terms without winning them") && report.contains("without a leader 11."), "{report}");
+    assert!(report.contains("terms without winning them") && report.contains("reaches a majority 11."), "{report}");
 }
 
 #[test]

@@ -149,6 +149,17 @@ fn a_pass_begins_with_whether_it_was_safe_and_when_it_was_down() {
 }
 
 #[test]
+fn a_lone_success_does_not_split_an_outage_and_failures_are_not_called_fast() {
+    let text = r#"{ "protocol": "raft", "nodes": 3, "duration": "12s", "network": { "loss": "20%" },
+        "workload": { "clients": 4 }, "faults": ["crash follower at 1s", "crash follower at 2s"] }"#;
+    let file = file("lone-success", text);
+    let reports = Vec::from_iter((0..20).map(|seed| splitbrain(&["run", &file, "--seed", &seed.to_string()]).out));
+    for wanted in ["to the end at 12.0s (except at ", ", and the slowest success "] {
+        assert!(reports.iter().any(|report| report.contains(wanted)), "{wanted}: {reports:#?}");
+    }
+}
+
+#[test]
 fn counts_that_differ_name_their_periods() {
     let text = r#"{ "protocol": "2pc", "nodes": 4, "duration": "10s", "faults": ["crash coordinator when Prepared"] }"#;
     let ran = splitbrain(&["run", &file("periods", text), "--seed", "1", "-v"]);

@@ -38,7 +38,8 @@ impl<'r> Outages<'r> {
         let longest = self.all.iter().max_by_key(|outage| length(outage))?;
         let subject = if self.all.iter().any(|it| self.has_reads(it)) { "only local reads" } else { "no request" };
         if self.all.len() <= NAMED_MAX {
-            return Some(format!("{subject} succeeded {}", listed(self.all.iter().map(|outage| self.period(outage)))));
+            let stretches = self.all.chunk_by(|one, next| one.end == next.start);
+            return Some(format!("{subject} succeeded {}", listed(stretches.map(|stretch| self.stretch(stretch)))));
         }
         let (count, total) = (number(self.all.len() as u64), Nanos(self.all.iter().map(|it| length(it).0).sum()));
         let longest = self.period(longest);
@@ -65,6 +66,15 @@ impl<'r> Outages<'r> {
 
     fn has_reads(&self, outage: &Range<Nanos>) -> bool {
         self.requests.counted().any(|it| it.outcome.is_success() && outage.start < it.end && it.end < outage.end)
+    }
+
+    /// Describes outages between which only single requests have succeeded, such as a retry of a committed write.
+    fn stretch(&self, outages: &[Range<Nanos>]) -> String {
+        let period = self.period(&(outages[0].start..outages[outages.len() - 1].end));
+        if outages.len() == 1 {
+            return period;
+        }
+        format!("{period} (except at {})", listed(outages[1..].iter().map(|outage| outage.start.rounded())))
     }
 
     fn period(&self, outage: &Range<Nanos>) -> String {

@@ -33,7 +33,8 @@ pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }
         // Clients that wait through an outage lose no request.
         let slowest = table.measured().filter_map(|request| request.latency()).max().unwrap_or_default();
         if is_noticed(slowest, median.time) {
-            line += &format!(", and the slowest {}", slowest.rounded());
+            let which = if clients.done < clients.begun { "the slowest success" } else { "the slowest" };
+            line += &format!(", and {which} {}", slowest.rounded());
         }
     }
 
@@ -116,7 +117,7 @@ pub(super) fn leaders(summary: &Summary) -> Vec<String> {
         bumps => format!("; the term rose {} after the first election", count(bumps, "time")),
     };
     let (long, from) = (long.rounded(), starting(from));
-    vec![format!("longest time without a leader {long}, {from}{bumps}")]
+    vec![format!("longest time without a leader that reaches a majority {long}, {from}{bumps}")]
 }
 
 /// Says when a period started.

@@ -35,8 +35,8 @@ pub(crate) fn reasons(summary: &Summary, expect: &Expect) -> Vec<String> {
     let needs_service = expect.violates.is_none() && expect.blocks.is_none() && summary.ending == Ending::Completed;
     if needs_service && summary.clients.proving == Some(0) && !shows_blocking(summary) {
         reasons.push(
-            "clients completed no operation that needs the cluster before the faults ended: the run shows only that \
-             the cluster recovers"
+            "clients completed no operation that needs the cluster before the faults ended, so only the \
+             recovery was tested"
                 .to_owned(),
         );
     }
