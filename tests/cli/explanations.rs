@@ -57,6 +57,7 @@ fn the_report_and_the_trace_mark_the_same_step() {
     let step = step_with(&format!("MISTAKE {mistake}"), &hunted);
     assert!(step.contains("asks for votes in term") && hunted.contains("\n   1  "), "{hunted}");
     assert_eq!((step_with("MISTAKE", &trace.out), run.value("mistake")), (step, mistake));
+    assert_eq!(run.value("story"), "step 3  n2 leads in term 1 until step 7");
 
     assert_eq!([run.code, trace.code, replay.code], [0, 0, 1]);
     for text in [hunted, run.out, trace.out, replay.out] {

@@ -34,7 +34,9 @@ fn the_evidence_has_what_the_property_has_read_and_when_that_has_changed() {
     });";
     let evidence =
         r#"false with n1: saved.decision = "commit" (since step 1); n2: saved.decision = "abort" (since step 2)"#;
-    let report = expect_in(&with_script("evidence", script), "hunt s.js", 1, &format!("{evidence}.\n"));
+    let folder = with_script("evidence", script);
+    let report = expect_in(&folder, "hunt s.js --out small.json", 1, &format!("{evidence}.\n"));
+    expect_in(&folder, "run small.json", 0, &format!("{evidence}.\n\nstory      step 2  agreement is violated"));
     assert!(report.contains(r#"has saved node { decision: "abort", at: 1 }"#), "{report}");
 }
 

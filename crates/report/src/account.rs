@@ -2,7 +2,7 @@
 
 use crate::examined::Examined;
 use crate::shrunk::other_names;
-use crate::steps::Steps;
+use crate::steps::{RowNumbers, Steps};
 use crate::table::number;
 use crate::vocabulary::Vocabulary;
 use serde_json::{Value, json};
@@ -36,6 +36,7 @@ pub struct Account {
     /// The settings that end the disruption, as options, and how often the term then rises.
     remedy: Option<(String, u64)>,
     pub(crate) mistakes: Vec<String>,
+    pub(crate) rows: Option<RowNumbers>,
     pub(crate) examined: Examined,
 }
 
@@ -78,6 +79,7 @@ impl Account {
             disruption: story.disruption(),
             remedy: None,
             mistakes: Vec::new(),
+            rows: None,
             examined,
         }
     }
@@ -90,6 +92,11 @@ impl Account {
     /// Notes that the term rises only `rises` times with these options.
     pub fn add_remedy(&mut self, options: String, rises: u64) {
         self.remedy = Some((options, rises));
+    }
+
+    /// Numbers the steps of a schedule as `hunt`, `trace --why` and the page do.
+    pub fn number_by(&mut self, rows: RowNumbers) {
+        self.rows = Some(rows);
     }
 
     /// Notes the first mistake among the steps of a failure. `bugs` describes the planted bugs.
@@ -122,10 +129,11 @@ impl Account {
 
         let has_times =
             story.iter().filter_map(|line| line.at).any(|at| at.time > Nanos::ZERO || at.step == BETWEEN_STEPS);
+        let renumbered = |text: &str| self.rows.as_ref().map_or_else(|| text.to_owned(), |rows| rows.in_story(text));
         let line = |Sentence { at, text, .. }: &Sentence| match at {
             Some(at) if has_times && at.time == Nanos::ZERO => format!("{:<7} {}", "0s", self.vocabulary.spell(text)),
             Some(at) if has_times => format!("{:<7} {}", at.time.rounded(), self.vocabulary.spell(text)),
-            Some(at) => format!("{:<7} {}", at.to_string(), self.vocabulary.spell(text)),
+            Some(at) => format!("{:<7} {}", renumbered(&at.to_string()), renumbered(&self.vocabulary.spell(text))),
             None => self.vocabulary.spell(text),
         };
         let mut lines: Vec<String> = story.iter().map(line).collect();

@@ -326,7 +326,8 @@ fn told(ready: &dyn Runnable, check: &str, is_scenario: bool) -> Option<Told> {
     };
     let steps = Steps::of_failure(ready, seed, &finished, &explanation);
     let (answer, reasons) = failure(&finished, &Vocabulary::of(&ready.harness()));
-    Some(Told { answer: (steps.renumbered(&answer, finished.recording.as_ref()?), reasons), explanation, steps })
+    let answer = steps.numbers(finished.recording.as_ref()?).renumbered(&answer);
+    Some(Told { answer: (answer, reasons), explanation, steps })
 }
 
 fn answer(failed: &Found, smallest: &Smallest, verbose: bool) -> Sheet {

@@ -1,6 +1,9 @@
 //! The steps of a failure as numbered sentences. The terminal, the page and the site all show these.
 
+mod numbers;
 mod text;
+
+pub use numbers::RowNumbers;
 
 use crate::causes::names_in;
 use crate::correction::correction;
@@ -10,11 +13,11 @@ use crate::trace;
 use crate::vocabulary::{Vocabulary, listed};
 use crate::why::{Explanation, failed_check};
 use serde::Serialize;
-use splitbrain_core::node::actor::STEP;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedSet};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::{Finished, Runnable};
+use std::collections::BTreeMap;
 
 /// Each explained mistake costs a run.
 const MISTAKES_EXPLAINED: usize = 3;
@@ -104,20 +107,11 @@ impl Steps {
         self.rows.iter_mut().for_each(|row| row.number = recording.lines[row.lines[0]].step);
     }
 
-    /// Replaces the steps that some evidence names by the numbers of their rows. It drops those without a row.
-    pub fn renumbered(&self, evidence: &str, recording: &Recording) -> String {
-        let row_of =
-            |step: u64| self.rows.iter().find(|row| row.lines.iter().any(|it| recording.lines[*it].step == step));
-        let mut parts = evidence.split(STEP);
-        let mut text = parts.next().unwrap_or_default().to_owned();
-        for part in parts {
-            text += &match part.split_once(')').and_then(|(step, rest)| Some((row_of(step.parse().ok()?), rest))) {
-                Some((Some(row), rest)) => format!("{STEP}{}){rest}", row.number),
-                Some((None, rest)) => rest.to_owned(),
-                None => format!("{STEP}{part}"),
-            };
-        }
-        text
+    /// Returns the number of the row of each step of the trace that has one.
+    pub fn numbers(&self, recording: &Recording) -> RowNumbers {
+        let of_row = |row: &Row| Vec::from_iter(row.lines.iter().map(|it| (recording.lines[*it].step, row.number)));
+        // A step of the cycle can have two rows, and the first one counts.
+        RowNumbers(BTreeMap::from_iter(self.rows.iter().rev().flat_map(of_row)))
     }
 
     /// Returns the row with which the run has failed.

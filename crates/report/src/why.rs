@@ -28,7 +28,7 @@ const PAUSES: [&str; 2] = ["unavailable-at-most", "leader-within"];
 const STANDSTILLS: [&str; 4] = ["progress", "every-kind-served", "in-due-time", "leader-elected"];
 
 /// The maximum number of lines in a schedule of which every step is shown, as after `shrink`.
-const SCHEDULE_MAX: usize = 1000;
+pub const SCHEDULE_MAX: usize = 1000;
 
 /// The number of steps that `trace --why` may play to find out which ones are needed.
 pub const BUDGET: u64 = 3_000_000;

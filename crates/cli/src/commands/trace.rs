@@ -165,8 +165,8 @@ fn in_words(ready: &dyn Runnable, (seed, finished): (u64, &Finished), shown: &Sh
     }
 
     let (answer, reasons) = failure(finished, &Vocabulary::of(&ready.harness()));
-    let mut lines =
-        [vec![steps.renumbered(&answer, recording)], reasons, vec![String::new()], steps.text(LINES_MAX)].concat();
+    let answer = steps.numbers(recording).renumbered(&answer);
+    let mut lines = [vec![answer], reasons, vec![String::new()], steps.text(LINES_MAX)].concat();
     lines.extend(other_names(&ready.harness()));
     lines.push("--verbose shows all lines of these steps".to_owned());
     joined(lines)

@@ -58,7 +58,7 @@ pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, entry: 
     let check = failed_check(&finished.summary, &scenario.file.expect).unwrap_or_default();
     let (headline, reasons) = match &finished.summary.ending {
         Ending::Violated(violation) => {
-            (steps.renumbered(&vocabulary.spell(&violation.evidence), recording), Vec::new())
+            (steps.numbers(recording).renumbered(&vocabulary.spell(&violation.evidence)), Vec::new())
         }
         _ => failure(finished, &vocabulary),
     };

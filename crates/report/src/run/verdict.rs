@@ -31,6 +31,7 @@ pub(super) fn verdict(finished: &Finished, expect: &Expect, account: &Account, i
     }
 
     let (answer, further) = failure(finished, &account.vocabulary);
+    let answer = account.rows.as_ref().map(|rows| rows.renumbered(&answer)).unwrap_or(answer);
     let mut sheet = Sheet::answering(account.vocabulary.spell(&word), &answer, is_verbose);
     sheet.add("", further);
     sheet.add("", outages.clause().map(|clause| sentence(&capitalised(&clause))));

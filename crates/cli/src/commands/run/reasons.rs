@@ -5,7 +5,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::account::Account;
 use splitbrain_report::steps::Steps;
-use splitbrain_report::why::{BUDGET, Explanation};
+use splitbrain_report::why::{BUDGET, Explanation, SCHEDULE_MAX};
 use splitbrain_scenario::{Finished, Runnable};
 
 /// The maximum number of steps that the search for a remedy may run.
@@ -15,10 +15,16 @@ const REMEDY_STEPS: u64 = 2_000_000;
 const REMEDY_FACTOR: u64 = 5;
 
 pub(super) fn add_reasons(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: &Finished, account: &mut Account) {
-    if finished.summary.bugs.iter().any(|bug| bug.acted > 0)
+    let is_short = ready.scenario().file.schedule.as_ref().is_some_and(|lines| lines.len() <= SCHEDULE_MAX);
+    if (is_short || finished.summary.bugs.iter().any(|bug| bug.acted > 0))
+        && let Some(recording) = &finished.recording
         && let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET / 10, interrupt::flag(), &mut |_| {})
     {
-        account.add_mistake(&Steps::of_failure(ready, seed, finished, &explanation), entry.bugs);
+        let steps = Steps::of_failure(ready, seed, finished, &explanation);
+        account.add_mistake(&steps, entry.bugs);
+        if is_short {
+            account.number_by(steps.numbers(recording));
+        }
     }
 
     if account.has_disruption() && ready.kind().varies_config && ready.scenario().file.schedule.is_none() {
