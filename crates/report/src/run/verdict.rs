@@ -48,7 +48,7 @@ pub fn failure(Finished { verdict, summary, .. }: &Finished, vocabulary: &Vocabu
     let (opening, reasons) = match (&summary.ending, verdict.kind) {
         (_, VerdictKind::Nondeterministic) => ("The run does not repeat".to_owned(), reasons),
         (Ending::Violated(violation), _) => {
-            let check = check_in_words(&violation.invariant);
+            let check = check_in_words(violation.invariant);
             let opening = match violation.time {
                 Nanos::ZERO => format!("The run violated {check}"),
                 time => format!("At {}, the run violated {check}", time.rounded()),
