@@ -73,7 +73,7 @@ pub mod spec;
 #[cfg(feature = "cli")]
 pub use cli::main;
 #[doc(hidden)]
-pub use splitbrain_base::compact;
+pub use splitbrain_base::{compact, kinds_of};
 #[doc(inline)]
 pub use splitbrain_base::{
     consistency, engine, experiment, faults, node, planted_bugs, prelude, scenario, search, simple,

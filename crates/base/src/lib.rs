@@ -21,7 +21,7 @@ mod v1;
 pub use cli::main;
 // Users implement the traits in these, so the inside shares them.
 #[doc(hidden)]
-pub use splitbrain_core::compact;
+pub use splitbrain_core::{compact, kinds_of};
 pub use splitbrain_core::{node, planted_bugs};
 pub use splitbrain_simple as simple;
 

@@ -9,8 +9,9 @@ pub const SOURCES: &[Source] = &[
         node: "Raft",
         scenarios: &["happy-path", "leader-crash", "partitions", "figure-eight"],
         files: source_files! {
-            "raft/": "client" "commit" "compaction" "config" "disk" "disruption" "election" "features" "membership"
-                "message" "mod" "node" "protocol" "reads" "replication" "signs" "state" "transfer" "waits" "words";
+            "raft/": "client" "commit" "compaction" "config" "disk" "disruption" "election" "features" "heartbeats"
+                "membership" "message" "mod" "node" "protocol" "reads" "replication" "signs" "state" "transfer" "waits"
+                "words";
             "": "features";
         },
     },

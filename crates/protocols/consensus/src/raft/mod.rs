@@ -36,6 +36,7 @@
 //! |---|---|---|
 //! | `election` | leader election | 5.2, 5.4.1 |
 //! | `replication` | log replication | 5.3 |
+//! | `heartbeats` | heartbeats | 5.2 |
 //! | `commit` | commitment and the state machine | 5.4.2 |
 //! | `membership` | cluster membership changes | 6 |
 //! | `compaction` | log compaction | 7 |
