@@ -1,7 +1,7 @@
 //! Runs the commands in the `console` blocks of the documentation, and compares their output and their exit codes.
 //!
-//! - The lines below a command must appear in its output, in this order. A line `...` marks omitted lines, and a `…` at
-//!   the end of a line stands for the rest of the line.
+//! - The lines below a command must appear in its output, in this order. A line `...` marks omitted lines, and a `…`
+//!   an omitted part of a line.
 //! - A command must exit with 0, unless `$ echo $?` and another code follow it.
 //! - A block after the words "Save this as `NAME`" becomes that file.
 //! - Commands of Cargo are skipped, because they take minutes.
@@ -55,8 +55,8 @@ fn difference(shown: &Shown, folder: &Path) -> Option<String> {
 }
 
 fn stands_for(shown: &str, printed: &str) -> bool {
-    match shown.strip_suffix('…') {
-        Some(start) => printed.starts_with(start.trim_end()),
+    match shown.rsplit_once('…') {
+        Some((start, end)) => printed.strip_prefix(start.trim_end()).is_some_and(|rest| rest.ends_with(end)),
         None => printed == shown,
     }
 }
