@@ -15,6 +15,22 @@ const VALUE_MAX: usize = 70;
 
 /// Returns sentences about the mistake in the step that begins with this line. The first one says the most.
 pub(crate) fn correction(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
+    let sentences = of_step(ready, seed, faulty, line);
+    if !sentences.is_empty() {
+        return sentences;
+    }
+    // The run may end before the effect. If the step repeats, its last repetition has the time to show it.
+    repetition_before(faulty, line).map(|earlier| of_step(ready, seed, faulty, earlier)).unwrap_or_default()
+}
+
+/// Returns the last step before this one in which its node has made the same mistakes on the same event.
+fn repetition_before(faulty: &Teller, line: usize) -> Option<usize> {
+    let (lines, mistakes) = (&faulty.recording.lines, faulty.step(line).mistakes);
+    let is_same_event = |other: &Line| (other.node, &other.what) == (lines[line].node, &lines[line].what);
+    (0..line).rev().find(|earlier| is_same_event(&lines[*earlier]) && faulty.step(*earlier).mistakes == mistakes)
+}
+
+fn of_step(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
     let Line { step, node: Some(node), .. } = faulty.recording.lines[line] else { return Vec::new() };
     let (Some(recording), replaced) = correct_from(step, || again(ready, seed)) else {
         return Vec::new();
