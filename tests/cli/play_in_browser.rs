@@ -267,9 +267,10 @@ fn the_page_of_view_plays_and_both_views_show_the_same_moment() {
 
 #[test]
 #[ignore = "needs Chromium"]
-fn a_failure_opens_with_its_states_in_sight() {
+fn the_cluster_of_a_failure_has_its_states_in_sight() {
     for scenario in [TWO_LEADERS, "two-phase-commit/bugs/forgets-after-one-ack", "incidents/etcd-empty-disk"] {
         let mut tab = view(scenario, "view-failure");
+        tab.click("#to-cluster");
         assert!(tab.text("#step").contains("VIOLATED") && tab.text("#play") == "Play");
         assert_eq!(tab.evaluate("state.getBoundingClientRect().bottom <= 768 && cluster.clientHeight > 300"), true);
     }
@@ -349,6 +350,7 @@ fn runs_with_different_numbers_of_nodes_can_be_compared() {
 #[ignore = "needs Chromium"]
 fn a_search_wraps_and_takes_a_link_in_both_spellings() {
     let mut tab = view(TWO_LEADERS, "view-search");
+    tab.click("#to-cluster");
     let [one, other] = ["n1->n2", "n1 -> n2"].map(|link| {
         tab.click("#to-violation");
         tab.evaluate(&format!("search.value = '{link}'; search.focus()"));

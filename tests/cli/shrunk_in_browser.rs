@@ -35,10 +35,11 @@ fn step_through(protocol: &str, bug: &str) {
             app.redraw();
             if (texts("#step li").length === 0) return { empty: at };
         }
-        return { mistakes: texts("#story .mistake") };"##,
+        return { mistakes: texts("#story .mistake"), bugs: texts("#failure-bugs")[0] };"##,
     );
     let first = found["mistakes"][0].as_str().unwrap_or_default();
-    assert!(first.starts_with(&format!("Mistake: {bug}: ")), "{name}: {found}");
+    assert!(first.starts_with("Mistake: ") && !first.contains(bug), "{name}: {found}");
+    assert!(found["bugs"].as_str().unwrap().starts_with(&format!("{bug}: ")), "{name}: {found}");
 }
 
 #[test]
