@@ -138,7 +138,8 @@ async def of_stream(lab, condition):
     await asyncio.sleep(30 + DEADLINE)
     lab.kill(receiver)
 
-    messages = [[float(word) for word in line.split()] for line in receiver.stdout]
+    # The kill can cut off the last line.
+    messages = [[float(word) for word in line.split()] for line in receiver.stdout if line.endswith("\n")]
     latencies = [latency for sent, latency in messages if 5 <= sent - lossy_from < 30 and latency <= DEADLINE]
     late = [None] * (25 * condition["rate"] - len(latencies))
     return {"calm": [latency for sent, latency in messages if sent < lossy_from - 0.5], "latencies": latencies + late}
