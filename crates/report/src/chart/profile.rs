@@ -9,14 +9,13 @@ use crate::chart::files::{Files, painted};
 use crate::chart::picture::{Entry, Layer, Panel, Picture, Ruler, Texts};
 use crate::chart::scale::{linear, logarithm, percent, short, whole};
 use crate::chart::series::{self, Series, in_legend};
-use crate::charted::caption::{clusters, deadlines, losses, transport_of};
+use crate::charted::caption::{clusters, losses, transport_of};
 use crate::charted::dot::Dot;
 use crate::json::ENGINE;
 use crate::measured::field;
 use crate::profiled::{command, method, repeat};
 use crate::table::count;
 use splitbrain_core::spec::escape;
-use splitbrain_engine::config::Transport;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, Stress, Subject};
 use splitbrain_experiment::{Unit, caveats_of};
 
@@ -110,8 +109,8 @@ fn texts(profile: &Profile, cells: &[(Stress, Gauge)]) -> Texts {
 
     let mut subtitle = vec![clusters(scenarios.iter().map(|file| (file.protocol.as_str(), file.nodes)))];
     subtitle.extend(losses(&scenarios.iter().collect::<Vec<_>>()).iter().map(|loss| format!("besides, {loss}")));
-    subtitle.extend(deadlines(scenarios.iter()));
-    subtitle.push(transport_of(scenarios.iter().map(|file| file.network.transport == Transport::Tcp)).to_owned());
+    subtitle.push(format!("deadline {}", profile.deadline));
+    subtitle.push(transport_of(profile.have_tcp.iter().copied()).to_owned());
     Texts { subtitles: vec![subtitle.join(" · ")], warnings, details: parts }
 }
 
