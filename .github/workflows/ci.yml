@@ -21,7 +21,7 @@ jobs:
         # The stages of one job share a build.
         stages:
           - lint scripts
-          - test compatibility core smoke
+          - test compatibility core clean smoke
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/prepare
@@ -62,7 +62,7 @@ jobs:
         stages:
           - features install wasm site platforms
           - slow verdicts servers pages clusters
-          - clean libraries programs disks instructions packages
+          - libraries programs disks instructions packages
           - campaigns mistakes openraft
           - presets networks
           - debian release
