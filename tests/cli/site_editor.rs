@@ -45,7 +45,7 @@ fn a_visitor_pastes_a_script_reloads_finds_its_bug_shares_it_and_repairs_it() {
         let link = tab.evaluate("document.querySelector('#status a').href").as_str().unwrap().to_owned();
         let ran = splitbrain(&["run", &link]);
         assert!(
-            ran.code == 1 && ran.out.contains(&tab.text("#evidence")) && ran.err.is_empty(),
+            ran.code == 1 && ran.out.replace('`', "").contains(&tab.text("#evidence")) && ran.err.is_empty(),
             "{}{}",
             ran.out,
             ran.err
@@ -53,7 +53,8 @@ fn a_visitor_pastes_a_script_reloads_finds_its_bug_shares_it_and_repairs_it() {
 
         // The visitor who gets the link sees the failure, and can go on from there.
         let mut other = Tab::of_size(&link, size);
-        other.assert_visible("#title");
+        other.wait_for("app.failure.isOpen");
+        other.assert_visible("#failure-headline");
         assert!(other.text("#verdict").contains("a committed transaction is whole"), "{}", other.text("#verdict"));
         other.photograph(&format!("site-shared-{}", size[0]));
         other.click("#edit");

@@ -107,7 +107,9 @@ fn symmetry_changes_the_verdict_of_no_planted_bug() {
 /// Searches with and without symmetry, up to the same depth. Returns `None` if the protocol has no search.
 fn compare(entries: &[Entry], path: &Path, requests: u32) -> Option<Compared> {
     let of_size = |size: &[&str]| {
-        let changes = [&["expect={}", "faults=[]", "plan=null", "schedule=null", "node_config={}"], size].concat();
+        let changes =
+            [&["expect={}", "faults=[]", "plan=null", "schedule=null", "lenient=false", "node_config={}"], size]
+                .concat();
         let scenario = Scenario::read(path, &changes.into_iter().map(str::to_owned).collect::<Vec<_>>()).ok()?;
         registry::find(entries, &scenario).unwrap().load(scenario.clone()).ok().map(|_| scenario)
     };

@@ -13,7 +13,7 @@ fn gossips(folder: &Folder) {
     let test = "--bin node -w broadcast --node-count 3 --time-limit 5 --nemesis partition,pause --nemesis-interval 1";
     folder.expect(&format!("new --maelstrom test {test} --out s.json"), 0, "written");
 
-    let sweep = |jobs| folder.expect(&format!("sweep s.json --seeds 0..2 -j {jobs}"), 0, "2 as expected");
+    let sweep = |jobs| folder.expect(&format!("sweep s.json --seeds 0..2 -j {jobs}"), 0, "held in 2 seeds");
     assert_eq!(sweep(1), sweep(2));
     folder.expect(r#"run s.json --set config.args=["gives-up"] --set config.processors=4"#, 1, "a final read lacks it");
 }

@@ -29,7 +29,7 @@ fn shrunk(folder: &Folder, bug: &str, finds: &str, cause: &str) {
 #[test]
 fn raft_in_go() {
     let folder = correct("raft.go", "", "default", 4);
-    folder.expect("hunt s.json --seeds 0..35", 0, "program-with-log");
+    folder.expect("hunt s.json --seeds 0..35 --verbose", 0, "program-with-log");
     shrunk(&folder, "vote-not-synced", "has forgotten its vote", "Recovered");
     shrunk(&folder, "directory-not-synced", "violated", "the crash lost the renaming of raft.new to raft.log");
     hunt(&folder, "reads-locally", "--no-shrink --failures failures", "violated linearizable");
