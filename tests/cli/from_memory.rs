@@ -128,8 +128,10 @@ fn every_key_is_explained_with_an_example() {
     let mut keys = BTreeSet::new();
     keys_in(&splitbrain(&["schema", "experiments"]).json(), &mut keys);
     assert!(keys.len() > 300);
-    // Without its path, this name means the protocol.
-    assert!(keys.remove("raft") && keys.insert("config.raft".to_owned()));
+    // Without their path, these names mean the protocols.
+    for name in ["raft", "servers"] {
+        assert!(keys.remove(name) && keys.insert(format!("config.{name}")));
+    }
     keys.iter().for_each(|key| assert_explained(key));
 }
 

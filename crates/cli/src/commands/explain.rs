@@ -37,7 +37,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> 
     let is_fact = !found.is_empty() && args.name.contains(char::is_uppercase);
     // Other protocols have a key with the name of one that they contain. `config.raft` asks for those.
     let is_protocol = catalog.entries.iter().any(|entry| entry.name == args.name);
-    let of_keys = if is_fact || is_protocol { Vec::new() } else { keys.articles(&args.name) };
+    let of_keys = if is_fact { Vec::new() } else { keys.articles(&args.name, !is_protocol) };
     if found.is_empty() && of_keys.is_empty() {
         found.extend(articles.iter().filter(|article| plain(&article.name) == plain(&args.name)));
     }

@@ -109,8 +109,8 @@ with_server! {
         /// What a power failure can leave of data that was not synced.
         #[serde(default)]
         pub file_system: FileSystem,
-        /// Patterns for the files that lose no data in a power failure or a failed sync, such as `state`. A hunt sets
-        /// this to get past a loss that it knows.
+        /// Patterns for the files that lose no data in a power failure or a failed sync. A hunt sets this to get past a
+        /// loss that it knows.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub safe_files: Vec<String>,
         /// A power failure tears a write only at multiples of this number of bytes.

@@ -94,7 +94,7 @@ impl<'v> Keys<'v> {
     }
 
     /// Returns the articles about the keys whose path ends with `name`. Keys with the same meaning share one.
-    pub fn articles(&self, name: &str) -> Vec<Article> {
+    pub fn articles(&self, name: &str, with_config: bool) -> Vec<Article> {
         let steps = name.split(['.', '[', ']']).filter(|step| !step.chars().all(|c| c.is_ascii_digit()));
         let steps: Vec<String> = steps.map(plain).collect();
         let is_meant = |key: &&Key| {
@@ -102,7 +102,7 @@ impl<'v> Keys<'v> {
         };
 
         let mut groups: Vec<Vec<&Key>> = Vec::new();
-        for key in self.all.iter().filter(is_meant) {
+        for key in self.all.iter().filter(is_meant).filter(|key| with_config || key.path[0] != "config") {
             let is_same = |other: &Key| other.about == key.about && other.schema["default"] == key.schema["default"];
             match groups.iter_mut().find(|group| is_same(group[0])) {
                 Some(group) => group.push(key),

@@ -36,6 +36,7 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         [.., "host", "stack"] => "8388608",
         [.., "boot_seed"] => "1",
         [.., "driver_timeout"] => r#""2s""#,
+        [.., "safe_files"] => r#"["state"]"#,
         [.., "mounts"] => r#"{ "/etc/server": "./conf" }"#,
         [.., "plant"] => r#"{ "at": "1s", "bugs": ["vote-not-persisted"] }"#,
         [.., "plant", "bugs"] => r#"["vote-not-persisted"]"#,
