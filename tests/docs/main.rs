@@ -55,10 +55,9 @@ fn difference(shown: &Shown, folder: &Path) -> Option<String> {
 }
 
 fn stands_for(shown: &str, printed: &str) -> bool {
-    match shown.rsplit_once('…') {
-        Some((start, end)) => printed.strip_prefix(start.trim_end()).is_some_and(|rest| rest.ends_with(end)),
-        None => printed == shown,
-    }
+    let Some((start, later)) = shown.split_once('…') else { return printed == shown };
+    let Some(rest) = printed.strip_prefix(start.trim_end()) else { return false };
+    (0..=rest.len()).any(|omitted| rest.get(omitted..).is_some_and(|rest| stands_for(later, rest)))
 }
 
 /// Follows each page from its start, and reports all differences together.
