@@ -100,7 +100,7 @@ impl Progress {
         if self.excused || failure {
             Ok(())
         } else {
-            Err(format!("{txn} aborts without a cause: no site has voted no, and there was no crash or timeout"))
+            Err(format!("{txn} aborts without a cause: no node has voted no, crashed or reported a timeout"))
         }
     }
 
