@@ -164,12 +164,14 @@ fn evidence_of(findings: &Findings) -> (Vec<String>, Value) {
 
     // An interrupted search may only have had no time for them.
     let missing = if interrupt::is_set() { Vec::new() } else { list("missing", unreached) };
+    let near = match places.len() as u64 {
+        0 => "no fault near the failure".to_owned(),
+        places => {
+            format!("{pairs_tried} of the {pairs} faults that fit the {} near the failure", count(places, "place"))
+        }
+    };
     let tried = [
-        format!(
-            "tried    {pairs_tried} of the {pairs} faults that fit the {} near the failure; the search had {} in all",
-            count(places.len() as u64, "place"),
-            count(*strikes, "strike")
-        ),
+        format!("tried    {near}; the search had {} in all", count(*strikes, "strike")),
         format!("threads  were stalled {}, which makes races likelier, but excludes none", count(*stalls, "time")),
     ];
     ([missing, tried.into()].concat(), json)
