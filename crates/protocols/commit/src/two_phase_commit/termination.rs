@@ -15,9 +15,9 @@ impl TwoPhaseCommit {
         let Some((work, _)) = cx.stable().resource.prepared(txn) else { return };
         let site = own_site(cx);
         let others: Vec<_> = work.sites.iter().filter(|other| **other != site).map(|other| node_of(*other)).collect();
-        planted!(cx, Bug::AbortsInDoubt => return self.finish(txn, Decision::Abort, cx));
 
         cx.fact(CommitFact::InDoubt { site, txn });
+        planted!(cx, Bug::AbortsInDoubt => return self.finish(txn, Decision::Abort, cx));
         cx.send(COORDINATOR, Message::Inquire { txn });
         if cx.config().cooperative {
             others.into_iter().for_each(|other| cx.send(other, Message::Inquire { txn }));
