@@ -42,12 +42,7 @@ fn walks_give_the_same_result_for_any_number_of_workers() {
 #[test]
 fn the_failure_of_a_walk_shrinks_and_repeats() {
     let here = folder("walk");
-    expect_in(
-        &here,
-        "hunt raft --only-plan walk --bug stale-votes-counted -j1 --out found.json",
-        1,
-        "leader-completeness",
-    );
-    expect_in(&here, "run found.json", 0, "as expected: leader-completeness");
-    expect_in(&here, "replay found.json", 1, "leader-completeness");
+    expect_in(&here, "hunt raft --only-plan walk --bug stale-votes-counted -j1 --out found.json", 1, "election-safety");
+    expect_in(&here, "run found.json", 0, "as expected: election-safety");
+    expect_in(&here, "replay found.json", 1, "election-safety");
 }

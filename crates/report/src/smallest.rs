@@ -1,5 +1,7 @@
 //! Finds and reports the smallest form of a failing run, for every command that shrinks and for the site.
 
+mod of_hunt;
+
 use crate::account::described;
 use crate::run::{failure, required};
 use crate::sheet::Sheet;
@@ -14,9 +16,8 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::design::PACE;
 use splitbrain_scenario::{Expect, RunOptions, Runnable, Scenario, ScenarioFile, VerdictKind};
-use splitbrain_search::hunt::{self, Candidate, Similar, plainer_failure, shorter_failure};
 use splitbrain_search::shrink::{
-    Failure as Found, Form, Load, Part, Phase, Schedule, Stage, first_failure, parts, smallest_form,
+    Failure as Found, Form, Load, Part, Phase, Reason, Schedule, Stage, first_failure, parts, smallest_form,
 };
 
 /// Receives a line about what shrinking is doing.
@@ -33,6 +34,7 @@ const TIMELINE_MAX: usize = 60;
 struct Smallest {
     file: ScenarioFile,
     steps: u64,
+    reason: Reason,
     evidence: String,
     /// Whether it is a schedule of which each step is needed.
     is_minimal: bool,
@@ -73,6 +75,7 @@ impl Smallest {
         Smallest {
             file,
             steps,
+            reason,
             evidence,
             is_minimal: false,
             meaning: None,
@@ -101,23 +104,14 @@ pub struct Shrunk {
 }
 
 impl Shrunk {
-    /// Shrinks what a hunt has found, or a shorter run that has it. If the result needs an optional feature, prefers
-    /// another run that does not. Returns `None` if the failure does not repeat.
-    pub fn of_hunt(entry: &Entry, candidates: &[Candidate], found: &hunt::Found, progress: Progress) -> Option<Self> {
-        let failing = |Similar { drawn, seed }| Failing::of(entry, drawn.scenario(), seed);
-        let first = Failing::of(entry, found.drawn.scenario(), found.seed)?;
-        let shrunk = match shorter_failure(candidates, found, first.failed.steps).and_then(failing) {
-            Some(shorter) => Shrunk { failed: first.failed, ..shorter.shrink(true, progress) },
-            None => first.shrink(true, progress),
-        };
-
-        let plainer = plainer_failure(candidates, found, shrunk.file(), shrunk.steps()).and_then(failing);
-        Some(shrunk.unless_plainer(plainer.map(|plainer| plainer.shrink(true, progress))))
-    }
-
     /// Returns the failure as it was found.
     pub fn original(&self) -> &Found {
         &self.failed
+    }
+
+    /// Returns the check that the smallest run fails.
+    pub fn check(&self) -> &str {
+        &self.smallest.reason.check
     }
 
     /// Returns what was observed in the smallest run.
@@ -127,7 +121,7 @@ impl Shrunk {
 
     /// Returns the report with the verdict and the steps. `verbose` adds the sizes, and the parts that it needs.
     pub fn text(&self, verbose: bool) -> String {
-        let mut sheet = answer(&self.failed, &self.smallest, verbose);
+        let mut sheet = answer(&self.smallest, verbose);
         body(&mut sheet, &self.failed, &self.smallest);
         sheet.text()
     }
@@ -146,7 +140,7 @@ impl Shrunk {
     pub fn json(&self) -> Value {
         let Shrunk { failed, smallest } = self;
         json!({
-            "check": failed.reason.check,
+            "check": smallest.reason.check,
             "evidence": smallest.evidence,
             "steps_before": failed.steps,
             "steps": smallest.steps,
@@ -165,14 +159,6 @@ impl Shrunk {
     /// Returns the smallest scenario.
     pub fn file(&self) -> &ScenarioFile {
         &self.smallest.file
-    }
-
-    /// Takes the result for a run with fewer features instead, unless that is more than twice as long.
-    fn unless_plainer(self, plainer: Option<Shrunk>) -> Shrunk {
-        let is_plainer =
-            |it: &Shrunk| it.file().schedule.is_some() && it.file().config.len() <= self.file().config.len();
-        let plainer = plainer.filter(|it| is_plainer(it) && it.steps() <= 2 * self.steps());
-        Shrunk { failed: self.failed, smallest: plainer.map_or(self.smallest, |plainer| plainer.smallest) }
     }
 
     /// Returns the number of steps that remain. For a stall, these are its prefix and one round of its cycle.
@@ -330,9 +316,9 @@ fn told(ready: &dyn Runnable, check: &str, is_scenario: bool) -> Option<Told> {
     Some(Told { answer: (answer, reasons), explanation, steps })
 }
 
-fn answer(failed: &Found, smallest: &Smallest, verbose: bool) -> Sheet {
-    let verdict = if failed.reason.is_stall() { VerdictKind::Stalled } else { VerdictKind::Violated };
-    let plain = || (format!("The run {}", shrunk::failure(&failed.reason, &smallest.evidence)), Vec::new());
+fn answer(smallest: &Smallest, verbose: bool) -> Sheet {
+    let verdict = if smallest.reason.is_stall() { VerdictKind::Stalled } else { VerdictKind::Violated };
+    let plain = || (format!("The run {}", shrunk::failure(&smallest.reason, &smallest.evidence)), Vec::new());
     let (answer, further) = smallest.told.as_ref().map_or_else(plain, |told| told.answer.clone());
     let mut sheet = Sheet::answering(verdict, &answer, verbose);
     sheet.add("", further);

@@ -46,7 +46,7 @@ pub use opening::EXPLORE;
 pub use rounds::Stop;
 pub use search::Search;
 pub use servers::{Aim, Focus, Nearby, Sighting, Totals};
-pub use similar::{Similar, plainer_failure, shorter_failure};
+pub use similar::{Similar, failure_of_check, plainer_failure, shorter_failure};
 
 /// How a hunt goes on, and when it ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

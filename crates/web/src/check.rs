@@ -64,7 +64,7 @@ fn failure(scenario: &Scenario, shrunk: &Shrunk, first_line: &str) -> String {
     let (mut small, original) = (concise(scenario, shrunk), shrunk.original());
     // The page and the command should say that it fails, and not that this is expected.
     small["expect"].as_object_mut().map(|expect| expect.remove("violates"));
-    let verdict = if original.reason.is_stall() { VerdictKind::Stalled } else { VerdictKind::Violated };
+    let verdict = if shrunk.expectations().violates.is_none() { VerdictKind::Stalled } else { VerdictKind::Violated };
     let report = format!("{first_line}\n{}", shrunk.text(false));
     let failures = json!([small, original.file.to_json().unwrap_or_default()]).to_string();
     json!({ "verdict": verdict, "report": report, "scenario": small.to_string(), "failures": failures }).to_string()

@@ -93,7 +93,7 @@ fn all(entries: &[Entry]) -> Vec<Article> {
             what: format!("a bug that can be planted in {} (config.bugs)", entry.name),
             lines: vec![
                 bug.about.to_owned(),
-                format!("caught by: {}", bug.caught_by),
+                format!("caught by: {}, unless another check fails first", bug.caught_by),
                 format!("source: {}", bug.source),
             ],
         }));

@@ -46,7 +46,7 @@ pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, report: &str, out: Opti
 /// Returns a path that depends on the content, so that one failure never replaces another.
 fn usual_path(scenario: &Scenario, shrunk: &Shrunk) -> PathBuf {
     let fingerprint = Digest::fingerprint(&json!(shrunk.file()).to_string()) as u32;
-    let name = format!("{}-{}", scenario.file.protocol, shrunk.original().reason.check);
+    let name = format!("{}-{}", scenario.file.protocol, shrunk.check());
     let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
     Path::new("output/shrunk").join(format!("{name}-{fingerprint:08x}.json"))
 }

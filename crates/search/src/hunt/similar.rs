@@ -28,6 +28,9 @@ const SET_UP: u64 = 300;
 /// The search for a plainer run spends about so many steps.
 const PLAINER_STEPS: u64 = 1_000_000;
 
+/// That for another check is often in vain, because the first one always fails earlier.
+const OTHER_CHECK_STEPS: u64 = 200_000;
+
 /// That for a shorter run may cost as much as so many runs of the failure. Shrinking it would take several times more.
 const SHORTER_RUNS: u64 = 100;
 const SHORTER_STEPS_MAX: u64 = 3_000_000;
@@ -88,6 +91,12 @@ pub fn plainer_failure(candidates: &[Candidate], found: &Found, shrunk: &Scenari
     let is_same = |reason: &Reason| reason.check == found.reason.check;
     Search { candidates, found, plain: Some(overrides), events_max: u64::MAX, budget: PLAINER_STEPS, is_same: &is_same }
         .run()
+}
+
+/// Returns a run that fails `check` instead of that of `found`.
+pub fn failure_of_check(candidates: &[Candidate], found: &Found, check: &str) -> Option<Similar> {
+    let is_same = |reason: &Reason| reason.check == check;
+    Search { candidates, found, plain: None, events_max: LONG, budget: OTHER_CHECK_STEPS, is_same: &is_same }.run()
 }
 
 /// Draws runs, and cuts them off ever later.
