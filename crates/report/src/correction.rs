@@ -26,8 +26,9 @@ pub(crate) fn correction(ready: &dyn Runnable, seed: u64, faulty: &Teller, line:
 /// Returns the last step before this one in which its node has made the same mistakes on the same event.
 fn repetition_before(faulty: &Teller, line: usize) -> Option<usize> {
     let (lines, mistakes) = (&faulty.recording.lines, faulty.step(line).mistakes);
-    let is_same_event = |other: &Line| (other.node, &other.what) == (lines[line].node, &lines[line].what);
-    (0..line).rev().find(|earlier| is_same_event(&lines[*earlier]) && faulty.step(*earlier).mistakes == mistakes)
+    (0..line)
+        .rev()
+        .find(|earlier| is_same_event(&lines[*earlier], &lines[line]) && faulty.step(*earlier).mistakes == mistakes)
 }
 
 fn of_step(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
@@ -38,11 +39,9 @@ fn of_step(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec
     let correct = Teller::of(&recording, faulty.vocabulary);
 
     // Once the events differ, so may the actions of correct nodes.
-    let is_same_event = |(one, other): &(usize, usize)| {
-        let (one, other) = (&faulty.recording.lines[*one], &recording.lines[*other]);
-        (one.node, &one.what) == (other.node, &other.what)
-    };
-    let mut pairs = steps_from(faulty.recording, step).zip(steps_from(&recording, step)).take_while(is_same_event);
+    let is_same =
+        |(one, other): &(usize, usize)| is_same_event(&faulty.recording.lines[*one], &recording.lines[*other]);
+    let mut pairs = steps_from(faulty.recording, step).zip(steps_from(&recording, step)).take_while(is_same);
     let Some(first) = pairs.next() else { return Vec::new() };
     let difference = |(one, other): (usize, usize)| {
         difference(faulty.recording.lines[one].node?, &faulty.actions(one), &correct.actions(other))
@@ -56,12 +55,47 @@ fn of_step(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec
             let state = value.or_else(|| wrong_field(node, (faulty, first.0), (&correct, first.1)));
             let state = state
                 .or(replaced.first().map(|it| format!("{node} computes another `{}` than a correct node", it.name)));
-            state
-                .into_iter()
-                .chain(pairs.find_map(difference).map(|deed| format!("the effect shows later: {deed}")))
-                .collect()
+            let later = |deed: String| format!("the effect shows later: {deed}");
+            let plain = Vec::from_iter(state.into_iter().chain(pairs.find_map(difference).map(later)));
+            if !plain.is_empty() {
+                return plain;
+            }
+
+            let fine = fine_difference(node, (faulty, first.0), (&correct, first.1));
+            Vec::from_iter(fine.or_else(|| other_event(faulty, &recording, step).map(later)))
         }
     }
+}
+
+/// Compares two steps that have the same actions in words. Their order can still differ, or a value that words omit.
+fn fine_difference(node: NodeId, faulty: (&Teller, usize), correct: (&Teller, usize)) -> Option<String> {
+    let deeds = |(teller, line): (&Teller, usize)| {
+        let deed = |line: usize| Some((teller.action(line)?.text, teller.recording.lines[line].what.clone()));
+        Vec::from_iter(teller.effects(line).filter_map(deed))
+    };
+    let (wrong, right) = (deeds(faulty), deeds(correct));
+    let place = wrong.iter().zip(&right).position(|(own, other)| own != other)?;
+    let (own, other) = (&wrong[place].0, &right[place].0);
+    if own == other {
+        return Some(format!("{node} {own}, but with other data than a correct node"));
+    }
+    let comes_later = right[place..].iter().any(|(text, _)| text == own);
+    comes_later.then(|| format!("{node} {own} too early: a correct node first {other}"))
+}
+
+/// Tells the first event that a correct node would have changed, as by a timer of another length.
+fn other_event(faulty: &Teller, correct: &Recording, step: u64) -> Option<String> {
+    let mut others = steps_from(correct, step).map(|line| &correct.lines[line]);
+    let lines = &faulty.recording.lines;
+    let is_new = |line: &usize| others.next().is_none_or(|other| !is_same_event(&lines[*line], other));
+    let line = steps_from(faulty.recording, step).find(is_new)?;
+
+    let event = faulty.step(line).event.sentence(lines[line].node.as_slice());
+    Some(format!("{event}; with a correct node, that does not happen then"))
+}
+
+fn is_same_event(one: &Line, other: &Line) -> bool {
+    (one.node, &one.what) == (other.node, &other.what)
 }
 
 fn again(ready: &dyn Runnable, seed: u64) -> Option<Recording> {

@@ -92,11 +92,8 @@ impl Steps {
         if let Some(check) = failed_check(&finished.summary, &file.expect) {
             steps.mark_violation(&teller, check, &requests);
         }
-        let mut said = SortedSet::new();
-        for row in steps.marked().into_iter().filter(|_| ready.kind().is_cheap_to_repeat) {
-            let mistake = correction(ready, seed, &teller, steps.rows[row].lines[0]);
-            let is_new = mistake.first().is_none_or(|it| said.insert(it.replace(|it: char| it.is_ascii_digit(), "")));
-            steps.rows[row].mistake = if is_new { mistake } else { vec!["the same again".to_owned()] };
+        if ready.kind().is_cheap_to_repeat {
+            steps.explain_mistakes(&|line| correction(ready, seed, &teller, line));
         }
         steps.mark_keys(&teller, &requests);
         steps
@@ -137,6 +134,25 @@ impl Steps {
         let own = self.rows.iter().position(|row| row.violation.is_some());
         let last = own.or_else(|| self.rows.iter().rposition(answers)).or(self.rows.len().checked_sub(1));
         last.into_iter().for_each(|last| self.rows[last].violation = Some(check.to_owned()));
+    }
+
+    /// `correction` compares the step that begins with a line with that of a correct node.
+    fn explain_mistakes(&mut self, correction: &dyn Fn(usize) -> Vec<String>) {
+        let (mut said, marked) = (SortedSet::new(), self.marked());
+        for row in marked.iter().copied() {
+            let mistake = correction(self.rows[row].lines[0]);
+            let is_new = mistake.first().is_none_or(|it| said.insert(it.replace(|it: char| it.is_ascii_digit(), "")));
+            self.rows[row].mistake = if is_new { mistake } else { vec!["the same again".to_owned()] };
+        }
+
+        // The last mistakes can be harmless, because the first ones have done the harm.
+        let first = self.rows.iter_mut().enumerate().filter(|(row, it)| !it.bugs.is_empty() && !marked.contains(row));
+        for (_, row) in first.take(if said.is_empty() { MISTAKES_EXPLAINED } else { 0 }) {
+            row.mistake = correction(row.lines[0]);
+            if !row.mistake.is_empty() {
+                break;
+            }
+        }
     }
 
     /// Returns the mistakes to explain. One that repeats in a stall has done no harm before it.
@@ -220,6 +236,8 @@ impl Fold {
         if let (TraceEvent::Links { healed, from, to }, [_]) = (&own.what, &self.lines[..])
             && next.what == (TraceEvent::Links { healed: *healed, from: to.clone(), to: from.clone() })
             && next.time == own.time
+            && !teller.leaves_a_cut(self.lines[0])
+            && !teller.leaves_a_cut(line)
         {
             let change = if *healed { "work again" } else { "are cut" };
             self.told.event =

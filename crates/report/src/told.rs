@@ -3,11 +3,13 @@
 //! A protocol without such words gets the text of its trace, without braces and hashes.
 
 use crate::causes::lines_of;
+use crate::table::count;
 use crate::trace;
 use crate::vocabulary::{Vocabulary, listed, request_in_words};
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::story::by_number;
+use splitbrain_engine::faults::crash_point::CrashPoint;
 use splitbrain_engine::observe::fields;
 use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording, Sent, TraceEvent, kind_of};
@@ -48,10 +50,21 @@ impl Event {
         match self {
             Event::Hears(news) => format!("{names} {} that {news}", by_number(count, "hears", "hear")),
             Event::Receives(message) => format!("{names} {} {message}", by_number(count, "receives", "receive")),
-            Event::Timer(name) if count == 1 => format!("the {name} timer of {names} fires"),
-            Event::Timer(name) => format!("the {name} timers of {names} fire"),
+            Event::Timer(timer) => {
+                let (name, purpose) = parts_of_timer(timer);
+                let (noun, verb) = (by_number(count, "timer", "timers"), by_number(count, "fires", "fire"));
+                format!("the {name} {noun} of {names}{purpose} {verb}")
+            }
             Event::Other(sentence) => sentence.clone(),
         }
+    }
+}
+
+/// Splits `retry(decree 4)` into `retry` and ` for decree 4`.
+fn parts_of_timer(timer: &str) -> (&str, String) {
+    match timer.strip_suffix(')').and_then(|timer| timer.split_once('(')) {
+        Some((name, purpose)) if !name.is_empty() => (name, format!(" for {purpose}")),
+        _ => (timer, String::new()),
     }
 }
 
@@ -161,6 +174,13 @@ impl<'r> Teller<'r> {
             TraceEvent::Undelivered { from, name, why } => {
                 format!("the {} from {from} to {node} is lost: {why}", name.kind)
             }
+            TraceEvent::Links { from, to, .. } if self.leaves_a_cut(line) => {
+                format!(
+                    "a cut from {} to {} ends, but another one still drops messages there",
+                    listed(from),
+                    listed(to)
+                )
+            }
             TraceEvent::Links { healed, from, to } => {
                 let change = if *healed { "arrive again" } else { "no longer arrive" };
                 format!("messages from {} to {} {change}", listed(from), listed(to))
@@ -171,9 +191,38 @@ impl<'r> Teller<'r> {
                 let side = if *ppm > 0 { "fast" } else { "slow" };
                 format!("the clock of {node} runs {} % too {side}", ppm.unsigned_abs() as f64 / 1e4)
             }
+            TraceEvent::CrashArmed { crash_point } => {
+                let (number, what) = match crash_point {
+                    CrashPoint::Writes(number) => (number, "more synced record"),
+                    CrashPoint::Sends(number) => (number, "more sent message"),
+                    CrashPoint::Effects(number) => (number, "more action"),
+                };
+                format!("{node} will crash in the middle of a step, after {}", count(u64::from(*number), what))
+            }
             TraceEvent::DiskEmptied => format!("{node} gets an empty disk"),
             _ => self.vocabulary.spell(&trace::entry(&self.recording.lines[line])),
         })
+    }
+
+    /// Returns whether a line ends a cut, but another cut still covers one of its links.
+    pub fn leaves_a_cut(&self, line: usize) -> bool {
+        let TraceEvent::Links { healed: true, from, to } = &self.recording.lines[line].what else { return false };
+        let mut cuts: Vec<(&Vec<NodeId>, &Vec<NodeId>)> = Vec::new();
+        // Cuts that end together leave nothing.
+        let is_healing = |it: &&Line| matches!(it.what, TraceEvent::Links { healed: true, .. });
+        let together = self.recording.lines[line..].iter().take_while(is_healing);
+        let end = line + together.take_while(|it| it.time == self.recording.lines[line].time).count();
+        for Line { what, .. } in &self.recording.lines[..end] {
+            match what {
+                TraceEvent::Links { healed: false, from, to } => cuts.push((from, to)),
+                TraceEvent::Links { healed: true, from, to } => {
+                    cuts.iter().position(|cut| *cut == (from, to)).into_iter().for_each(|place| _ = cuts.remove(place));
+                }
+                _ => {}
+            }
+        }
+        let is_shared = |own: &[NodeId], other: &[NodeId]| own.iter().any(|node| other.contains(node));
+        cuts.iter().any(|(senders, receivers)| is_shared(senders, from) && is_shared(receivers, to))
     }
 
     fn losses(&self, line: usize) -> Vec<String> {
@@ -205,29 +254,33 @@ impl<'r> Teller<'r> {
         Some(self.vocabulary.spell(&text)).filter(|text| !text.is_empty())
     }
 
+    /// Returns what a node does in one line, unless that is routine.
+    pub fn action(&self, line: usize) -> Option<Action> {
+        let kind = match self.recording.lines[line].what {
+            TraceEvent::Sent { .. } => ActionKind::Message,
+            TraceEvent::Wrote { barrier: true, .. } => ActionKind::Sync,
+            _ => ActionKind::Change,
+        };
+        let is_bare = matches!(self.recording.lines[line].what, TraceEvent::Fact { .. })
+            && self.recording.words_of(line).is_none();
+        Some(Action { text: format!("{}{}", if is_bare { "reports " } else { "" }, self.effect(line)?), kind })
+    }
+
     /// Returns all that a node does in the step that begins with this line.
     pub fn actions(&self, line: usize) -> Vec<Action> {
-        let action = |line: usize| {
-            let kind = match self.recording.lines[line].what {
-                TraceEvent::Sent { .. } => ActionKind::Message,
-                TraceEvent::Wrote { barrier: true, .. } => ActionKind::Sync,
-                _ => ActionKind::Change,
-            };
-            let is_bare = matches!(self.recording.lines[line].what, TraceEvent::Fact { .. })
-                && self.recording.words_of(line).is_none();
-            Some(Action { text: format!("{}{}", if is_bare { "reports " } else { "" }, self.effect(line)?), kind })
-        };
         let (effects, timers) = (self.effects(line), &self.recording.timers_set);
         let earlier = timers.partition_point(|(before, _)| *before <= line);
         let timers = timers[earlier..].iter().take_while(|(before, _)| *before <= effects.end).map(|(_, timer)| {
-            Action { text: format!("restarts its {} timer", timer_name(timer)), kind: ActionKind::Timer }
+            let timer = self.vocabulary.spell(&timer_name(timer));
+            let (name, purpose) = parts_of_timer(&timer);
+            Action { text: format!("restarts its {name} timer{purpose}"), kind: ActionKind::Timer }
         });
         let is_elected = self.recording.lines[effects.clone()]
             .iter()
             .any(|it| matches!(it.what, TraceEvent::Fact { leads: Some(_), .. }));
         let role = self.roles.get(&self.recording.lines[line].step).filter(|_| !is_elected);
         let role = role.map(|role| Action { text: format!("becomes a {role}"), kind: ActionKind::Change });
-        role.into_iter().chain(effects.clone().filter_map(action)).chain(timers).collect()
+        role.into_iter().chain(effects.clone().filter_map(|line| self.action(line))).chain(timers).collect()
     }
 }
 

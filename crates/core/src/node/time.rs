@@ -205,7 +205,7 @@ impl<'de> Deserialize<'de> for Nanos {
 
 /// A range of times, including both ends, from which a length is drawn. The exhaustive search ignores it, because there
 /// a timer can expire at any time.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct Span {
     /// The shortest time.
     pub min: Nanos,
@@ -227,6 +227,12 @@ impl Span {
     /// Returns whether `length` is within the range, which includes both ends.
     pub fn contains(self, length: Nanos) -> bool {
         (self.min..=self.max).contains(&length)
+    }
+}
+
+impl fmt::Debug for Span {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.min == self.max { write!(f, "{}", self.min) } else { write!(f, "{}..{}", self.min, self.max) }
     }
 }
 

@@ -214,7 +214,7 @@ impl World<'_> {
                 walk.archive.add(envelope.to, Pile::Stopped, kind, message);
             }
             self.transport.network.traffic.lost += 1;
-            return self.note_undelivered(envelope, "the walk stops it");
+            return self.note_undelivered(envelope, "the network drops it");
         }
 
         if !keeps_order && walk.happens(walk.style.delays) {

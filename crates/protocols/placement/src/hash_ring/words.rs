@@ -4,7 +4,7 @@ use crate::hash_ring::Message;
 
 pub(super) fn message_in_words(message: &Message) -> String {
     match message {
-        Message::Push { view, .. } => format!("gossips its view {view}"),
-        Message::Pull { view, .. } => format!("answers with its view {view}"),
+        Message::Push { view, .. } => format!("gossips {view}"),
+        Message::Pull { view, .. } => format!("answers with {view}"),
     }
 }
