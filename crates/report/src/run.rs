@@ -3,6 +3,7 @@
 use crate::account::Account;
 use crate::sheet::Sheet;
 use crate::table::{columns, count, number};
+use crate::vocabulary::listed;
 use crate::{earlier, trace, twice};
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::losses::LOST_WRITES;
@@ -51,7 +52,8 @@ pub fn text_with(
     sheet.block(crate::properties::table(&summary.sometimes, false));
     sheet.add("faults", faults(summary, verbose));
     if !summary.not_guaranteed.is_empty() {
-        sheet.add("unchecked", [format!("{}: not guaranteed with this `config`", summary.not_guaranteed.join(", "))]);
+        let checks = listed(&summary.not_guaranteed);
+        sheet.add("unchecked", [format!("with these settings, the protocol does not promise {checks}")]);
     }
     if let Some((seeds, latest)) = seeds {
         let (run, of_all, first) = (latest - seeds.first + 1, seeds.count(), seeds.first);

@@ -1,9 +1,10 @@
 //! The lines of a report about what the clients got, and about the leaders.
 
-use super::outages::is_noticed;
+use super::outages::{Outages, is_noticed};
 use crate::requests;
 use crate::table::{count, number};
 use splitbrain_core::node::Nanos;
+use splitbrain_engine::observe::requests::Outcome;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::{Finished, Scenario};
 
@@ -11,6 +12,9 @@ use splitbrain_scenario::{Finished, Scenario};
 pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }: &Finished) -> Vec<String> {
     let (clients, table, good) = (&summary.clients, &observations.requests, observations.requests.availability());
     let end = table.window.end;
+    // A request is done even if its answer is of no use.
+    let useless = table.rows.iter().filter(|request| request.outcome == Outcome::Failed).count();
+    let succeeded = clients.done.saturating_sub(useless as u64);
     let mut line = match table.is_open && good.whole > 0 {
         true => format!(
             "{} of {} succeeded within {}",
@@ -19,10 +23,10 @@ pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }
             table.deadline
         ),
         false if clients.begun == 0 => return Vec::new(),
-        false => format!("{} of {} succeeded", number(clients.done), count(clients.begun, "request")),
+        false => format!("{} of {} succeeded", number(succeeded), count(clients.begun, "request")),
     };
     if !table.is_open
-        && clients.done > 0
+        && succeeded > 0
         && end > Nanos::ZERO
         && !table.rows.iter().any(|it| it.outcome.is_success() && it.end <= end)
     {
@@ -33,7 +37,7 @@ pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }
         // Clients that wait through an outage lose no request.
         let slowest = table.measured().filter_map(|request| request.latency()).max().unwrap_or_default();
         if is_noticed(slowest, median.time) {
-            let which = if clients.done < clients.begun { "the slowest success" } else { "the slowest" };
+            let which = if succeeded < clients.begun { "the slowest success" } else { "the slowest" };
             line += &format!(", and {which} {}", slowest.rounded());
         }
     }
@@ -85,7 +89,9 @@ pub(super) fn clients(scenario: &Scenario, finished: &Finished) -> Vec<String> {
             count(read_back.steps, "more step")
         ));
     }
-    let (gap, since) = clients.longest_gap;
+    let outages = Outages::of(table, summary);
+    let longest = outages.longest().map(|outage| (outage.end - outage.start, outage.start));
+    let (gap, since) = longest.filter(|(gap, _)| *gap > clients.longest_gap.0).unwrap_or(clients.longest_gap);
     if gap > Nanos::ZERO {
         let end = table.window.end;
         let limit =
@@ -93,10 +99,7 @@ pub(super) fn clients(scenario: &Scenario, finished: &Finished) -> Vec<String> {
         let limit = limit.unwrap_or_default();
         lines.push(format!("longest time without progress {}, {}{limit}", gap.rounded(), starting(since)));
     }
-    let downtime = table.downtime();
-    if downtime > gap {
-        lines.push(format!("down for {} in all, in outages of {} or more", downtime.rounded(), table.timeout));
-    }
+    lines.extend(outages.total());
     if let Some((wait, bound)) = summary.longest_wait_when_stable {
         let (wait, bound) = (wait.rounded(), bound.rounded());
         lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));

@@ -3,12 +3,13 @@
 use super::outages::Outages;
 use crate::account::Account;
 use crate::sheet::{Sheet, capitalised, sentence};
-use crate::table::{count, number};
+use crate::table::count;
 use crate::told::in_a_row;
 use crate::vocabulary::{Vocabulary, check_in_words};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
+use splitbrain_engine::observe::requests::{Outcome, Request, Requests};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Expect, Finished, Verdict, VerdictKind};
 
@@ -84,8 +85,7 @@ fn caveats(Finished { summary, observations, .. }: &Finished, outages: &Outages,
 
     let (outage, served) = (outages.clause(), observations.requests.availability());
     if outage.is_none() && served.part < served.whole {
-        let (failed, deadline) = (number(served.whole - served.part), observations.requests.deadline);
-        caveats.push(format!("{failed} of {} did not succeed within {deadline}", count(served.whole, "request")));
+        caveats.extend(unserved(&observations.requests));
     } else {
         caveats.extend(outage);
         caveats.extend(outages.long_wait().map(|wait| format!("a request waited for {}", wait.rounded())));
@@ -100,6 +100,21 @@ fn caveats(Finished { summary, observations, .. }: &Finished, outages: &Outages,
     let bugs = summary.bugs.iter().filter(|bug| bug.acted > 0);
     caveats.extend(bugs.map(|bug| format!("the planted bug {} took effect {}", bug.bug, times(bug.acted))));
     caveats
+}
+
+/// Says how many requests have missed their deadline, and when they began.
+fn unserved(requests: &Requests) -> Option<String> {
+    let is_late = |request: &&Request| request.latency().is_none_or(|latency| latency > requests.deadline);
+    let late = Vec::from_iter(requests.measured().filter(is_late));
+    let arrivals = || late.iter().map(|request| request.arrival);
+    let (first, last) = (arrivals().min()?.rounded(), arrivals().max()?.rounded());
+
+    let when = if first == last { format!("at {first}") } else { format!("between {first} and {last}") };
+    let what = match late.iter().all(|request| request.outcome == Outcome::Failed) {
+        true => "failed".to_owned(),
+        false => format!("did not succeed within {}", requests.deadline),
+    };
+    Some(format!("{when}, {} {what}", count(late.len() as u64, "request")))
 }
 
 /// Returns the last lines of a trace, one for each reason of the verdict.
