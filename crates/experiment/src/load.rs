@@ -9,6 +9,7 @@ use crate::target::Target;
 use crate::vary::{Place, ambiguous_name, chance, check_crashes, nodes_in, places};
 use crate::{control, defaults, measurable, needs, testable, wording};
 use serde_json::{Map, Value};
+use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{
@@ -361,7 +362,8 @@ fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> R
 /// the value.
 fn at_point(problem: &Problem, series: usize, where_it_is: &str) -> Problem {
     let key = if problem.key.is_empty() { format!("series[{series}]") } else { format!("scenario.{}", problem.key) };
-    Problem::at(key, format!("{} ({where_it_is})", problem.message))
+    let (sentence, quoted) = problem.message.split_at(problem.message.find(QUOTE).unwrap_or(problem.message.len()));
+    Problem::at(key, format!("{sentence} ({where_it_is}){quoted}"))
 }
 
 fn at_points(error: &ScenarioError, series: usize, where_it_is: &str) -> Vec<Problem> {

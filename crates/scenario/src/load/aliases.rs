@@ -3,10 +3,13 @@
 use crate::file::scenario_file::ScenarioFile;
 use crate::load::compose;
 use crate::text::document::{Document, Object};
-use crate::text::problem::Problem;
+use crate::text::problem::{Problem, ProblemKind};
 use serde_json::{Value, json};
 use splitbrain_core::node::Harness;
-use splitbrain_core::spec::names::nearest;
+use splitbrain_core::spec::names::{nearest, slip_of};
+
+/// The other names that people often write at the top of a scenario.
+const SHORT_KEYS: &[&str] = &["latency", "duration", "clients", "loss", "description", "name"];
 
 /// Other paths, and the usual one. The rows apply in this order.
 const PATHS: &[(&[&str], &str)] = &[
@@ -117,8 +120,20 @@ pub(crate) fn is_of_protocol(key: &str) -> bool {
 }
 
 fn may_be_slip(key: &str) -> bool {
-    nearest(key, &[ScenarioFile::KEYS, &["latency", "duration", "clients", "loss", "description", "name"]].concat())
-        .is_some()
+    nearest(key, &[ScenarioFile::KEYS, SHORT_KEYS].concat()).is_some()
+}
+
+/// Suggests a short key for an unknown one at the top. The error lists only the keys that a scenario has in the end.
+pub(crate) fn suggest_short_keys(problems: &mut [Problem]) {
+    for problem in problems {
+        if let ProblemKind::UnknownKey(key) = &problem.kind
+            && *key == problem.key
+            && nearest(key, ScenarioFile::KEYS).is_none()
+            && let Some(short) = slip_of(key, SHORT_KEYS)
+        {
+            problem.message += &format!("; did you mean `{short}`?");
+        }
+    }
 }
 
 fn relocate(keys: &mut Object, from: &str, to: &str) -> Option<Moved> {

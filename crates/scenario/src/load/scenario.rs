@@ -2,6 +2,7 @@
 
 use crate::file::expect::Expect;
 use crate::file::scenario_file::ScenarioFile;
+use crate::load::aliases::suggest_short_keys;
 use crate::load::check;
 use crate::load::check::check;
 use crate::load::design::{SCRIPT, ScriptFile, include_script};
@@ -279,6 +280,7 @@ impl Scenario {
         }
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
+        suggest_short_keys(&mut problems);
         add_examples(&mut problems);
         let text = script.map_or_else(|| self.text.clone(), |script| script.source);
         ScenarioError { origin: self.origin.clone(), problems, text: Some(text) }

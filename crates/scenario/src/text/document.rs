@@ -25,6 +25,10 @@ impl Document {
         };
         match (yaml::read(text), json::is_meant(text)) {
             (Ok(document), false) if document.value.is_object() || document.value.is_array() => Ok(document),
+            (Ok(_), false) => Err(Problem {
+                message: "found text without any key, expected YAML such as `nodes: 3`, or JSON".to_owned(),
+                ..as_json
+            }),
             (Ok(document), true) if json::may_be_yaml(text) => Ok(document),
             (Err(as_yaml), false) => Err(as_yaml),
             _ => Err(as_json),

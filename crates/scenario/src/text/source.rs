@@ -17,6 +17,9 @@ pub(crate) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError
         return Err(ScenarioError::unread(origin, "the name of the file must be UTF-8: rename the file"));
     }
     let bytes = bytes_of(path).map_err(|why| ScenarioError::unread(origin, why))?;
+    if is_binary(&bytes) {
+        return Err(ScenarioError::unread(origin, "found binary data, expected a text in YAML or JSON"));
+    }
     String::from_utf8(bytes).map_err(|error| {
         let at = error.utf8_error().valid_up_to();
         let text = String::from_utf8_lossy(error.as_bytes()).into_owned();
@@ -24,6 +27,12 @@ pub(crate) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError
             Problem { at: Some(at..at + 1), ..Problem::at("", "the file is not UTF-8 or UTF-16 from here on") };
         ScenarioError { origin: origin.to_owned(), problems: vec![problem], text: Some(text) }
     })
+}
+
+/// A text in another encoding has no control characters, and its error shows the line.
+fn is_binary(bytes: &[u8]) -> bool {
+    let is_control = |byte: &u8| byte.is_ascii_control() && !byte.is_ascii_whitespace();
+    std::str::from_utf8(bytes).is_err() && bytes.iter().any(is_control)
 }
 
 /// The path that means standard input.

@@ -9,6 +9,7 @@ use crate::shared::output::{Failure, instead, warn_once};
 use crate::shared::read::{self, Kind};
 use crate::shared::{set_aside, vary};
 use serde_json::{Value, json};
+use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::names::nearest;
 use splitbrain_experiment::{CRASHES, Experiment, Question, USUAL_SEEDS, second_meaning_at, short_text};
 use splitbrain_report::run::{program, quoted};
@@ -159,15 +160,17 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     let strict = Strict { origin: origins[0].to_owned(), text: String::new(), file };
     let mut experiment = Experiment::of(catalog.entries, strict, None).map_err(|error| {
         let problem = &error.problems[0];
+        // The examples that follow are lines of a file, and no options.
+        let message = problem.message.split(QUOTE).next().unwrap_or_default();
         if let Some(option) = options::given_for(args, &problem.key) {
-            return Failure::Bad(format!("{option}: {}", problem.message));
+            return Failure::Bad(format!("{option}: {message}"));
         }
         Failure::Bad(match problem.key.split(['.', '[']).next() {
-            Some("metric" | "below") => format!("--measure: {}", problem.message),
-            Some("laws") => format!("--law: {}", problem.message),
-            Some("seeds") => format!("--seeds: {}", problem.message),
-            _ if args.vary.is_empty() => format!("--set: {}", problem.message),
-            _ => format!("--vary: `{}`: {}{}", args.vary.join("`, `"), problem.message, advice_on_paths(args, problem)),
+            Some("metric" | "below") => format!("--measure: {message}"),
+            Some("laws") => format!("--law: {message}"),
+            Some("seeds") => format!("--seeds: {message}"),
+            _ if args.vary.is_empty() => format!("--set: {message}"),
+            _ => format!("--vary: `{}`: {message}{}", args.vary.join("`, `"), advice_on_paths(args, problem)),
         })
     })?;
 
