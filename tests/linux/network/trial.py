@@ -130,12 +130,14 @@ async def of_cluster(lab, condition, turn, folder):
 async def of_stream(lab, condition):
     receiver = lab.start(1, [sys.executable, __file__, "receive"], stdout=subprocess.PIPE, text=True)
     await asyncio.to_thread(receiver.stdout.readline)
-    lab.start(0, [sys.executable, __file__, "send", str(condition["rate"])])
+    sender = lab.start(0, [sys.executable, __file__, "send", str(condition["rate"])])
 
     await asyncio.sleep(3)
     lab.lose(condition["loss"])
     lossy_from = time.monotonic()
     await asyncio.sleep(30 + DEADLINE)
+    # A sender without its receiver would print an error.
+    lab.kill(sender)
     lab.kill(receiver)
 
     # The kill can cut off the last line.
