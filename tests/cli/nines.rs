@@ -173,7 +173,7 @@ fn bad_input_gets_its_cause() {
     let here = folder("nines-errors");
     std::fs::write(here.join("s.json"), regions().to_string()).unwrap();
     for (options, why) in [
-        ("raft", "nothing fails"),
+        ("raft", "has no rates of failure"),
         ("raft --mtbf 30 --mttr 4h", "needs one of the units"),
         ("raft --mtbf 30d", "time to repair is missing"),
         ("raft --mttr 4h", "expected --mtbf or --afr"),

@@ -51,7 +51,7 @@ fn what_is_expected_must_come() {
     let isolate = r#"faults[0].partition.shape={"isolate":"n1"}"#;
     for (path, change, code, says) in [
         (LEADER_CRASH, "expect.leader-within=10s", 0, "pass"),
-        (LEADER_CRASH, "expect.leader-within=1ms", 1, "without a leader from 0ns on: 237ms; the limit is 1ms"),
+        (LEADER_CRASH, "expect.leader-within=1ms", 1, "without a leader from 0ns on, for 237ms; the limit is 1ms"),
         (LEADER_CRASH, "expect.unavailable-at-most=10s", 0, "pass"),
         (LEADER_CRASH, "expect.unavailable-at-most=1ms", 1, "no operation completed from"),
         (LEADER_CRASH, "expect.term-bumps-at-most=100", 0, "pass"),

@@ -50,8 +50,8 @@ pub(crate) fn slow_series(experiment: &Experiment, measured: &Measured) -> Vec<S
             let (place, deadline) = (experiment.place_of(point), workload.deadline);
             let state = match missed_later {
                 _ if stalls && point.ready.short_timeout().is_some() => "its own timeouts stop all progress",
-                0 => "still starting after the warm-up, not down",
-                _ => "slow or overloaded, not down",
+                0 => "the cluster is still starting when the measurement begins",
+                _ => "the cluster is slow or overloaded, not down",
             };
             sentences.push(format!(
                 "{place}: {state}: even without faults, {missed} of {all} requests miss the \

@@ -111,7 +111,7 @@ impl Cluster {
         if scenario.file.failures.is_empty() {
             return wrong(
                 "failures",
-                "nothing fails: expected this section, or options such as `--mtbf 30d --mttr 4h`",
+                "the scenario has no rates of failure: add this section, or options such as `--mtbf 30d --mttr 4h`",
             );
         }
 

@@ -5,7 +5,7 @@ use crate::sheet::Sheet;
 use crate::table::{columns, count, number};
 use crate::told::in_a_row;
 use crate::twice;
-use crate::vocabulary::{Vocabulary, listed};
+use crate::vocabulary::{Vocabulary, check_in_words, listed};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
@@ -40,7 +40,7 @@ pub fn text(
         sheet.add("", outcomes(scenario, report));
     }
     let Operations { begun, done, .. } = report.operations;
-    sheet.add("clients", (begun > 0).then(|| format!("{} of {} succeeded", number(done), count(begun, "request"))));
+    sheet.add("clients", (begun > 0).then(|| format!("{} of {} completed", number(done), count(begun, "request"))));
     sheet.block(crate::properties::table(&report.sometimes, true));
     details(&mut sheet, entry, scenario, report);
 
@@ -57,9 +57,12 @@ fn answer<'r>(scenario: &Scenario, report: &'r SweepReport) -> (String, &'r [Str
     let seeds = count(report.count, "seed");
     let failed: u64 = report.failures.iter().map(|group| group.count).sum();
     if failed > 0 {
-        let kinds = report.failures.iter().map(|group| format!("{} with {}", number(group.count), name_of(group)));
-        let verb = if report.failures.len() == 1 { name_of(&report.failures[0]) } else { listed(kinds) };
-        return (format!("{} of {seeds} failed: {verb}", number(failed)), &report.reasons);
+        let kinds = report.failures.iter().map(|group| format!("{} {}", number(group.count), deed_of(group)));
+        let deeds = match &report.failures[..] {
+            [only] => deed_of(only),
+            _ => format!("failed: {}", listed(kinds)),
+        };
+        return (format!("{} of {seeds} {deeds}", number(failed)), &report.reasons);
     }
     if let Some((first, rest)) = report.reasons.split_first().filter(|_| report.verdict != VerdictKind::Pass) {
         return match report.count {
@@ -88,13 +91,14 @@ fn answer<'r>(scenario: &Scenario, report: &'r SweepReport) -> (String, &'r [Str
     (if caveats.is_empty() { held } else { format!("{held}, but {}", in_a_row(&caveats)) }, &report.reasons)
 }
 
-fn name_of(group: &Group) -> String {
+/// Says what the seeds of a group did.
+fn deed_of(group: &Group) -> String {
     match group.kind {
-        VerdictKind::Violated => format!("a violation of {}", group.cause),
-        VerdictKind::Stalled => "a stall".to_owned(),
-        VerdictKind::Unmet => format!("the unmet expectation {}", group.cause),
-        VerdictKind::Nondeterministic => "a run that does not repeat".to_owned(),
-        other => format!("the verdict {other}"),
+        VerdictKind::Violated => format!("violated {}", check_in_words(&group.cause)),
+        VerdictKind::Stalled => "stalled".to_owned(),
+        VerdictKind::Unmet => format!("missed the expectation {}", group.cause),
+        VerdictKind::Nondeterministic => "did not give the same run twice".to_owned(),
+        other => format!("had the verdict {other}"),
     }
 }
 

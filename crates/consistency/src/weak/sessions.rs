@@ -106,7 +106,7 @@ pub(super) fn monotonic_writes(history: &Registers) -> Verdict {
                 let (writer, place) = (history.ops[source].session, history.ops[source].place);
                 seen[writer as usize] = seen[writer as usize].max(place + 1);
             }
-            let why = "the session had read that, or something that the same process wrote later";
+            let why = "the session had seen that write, or a later one of the same process";
             let newest_of = |session: u32| {
                 let writers = &history.writers[history.ops[read].key as usize];
                 let writer = writers.iter().find(|writer| writer.session == session)?;

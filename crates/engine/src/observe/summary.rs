@@ -113,7 +113,9 @@ impl DiskLoss {
             let (node, lost) = (loss.node, records(loss.corrupt));
             format!("the disk of {node} lost {lost} to corruption")
         });
-        let emptied = losses.iter().filter(|loss| loss.emptied).map(|loss| format!("{} got an empty disk", loss.node));
+        let emptied = Vec::from_iter(losses.iter().filter(|loss| loss.emptied).map(|loss| loss.node.to_string()));
+        let each = if emptied.len() > 1 { " each" } else { "" };
+        let emptied = (!emptied.is_empty()).then(|| format!("{}{each} got an empty disk", emptied.join(", ")));
         let all: Vec<String> = claimed.chain(corrupt).chain(emptied).collect();
         (!all.is_empty()).then(|| format!("before that, {}", all.join(", and ")))
     }

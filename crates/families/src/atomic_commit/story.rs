@@ -61,7 +61,7 @@ impl Outcomes {
             *missing.entry(*site).or_default() += 1;
         }
 
-        let sites = some_of(missing.iter().map(|(site, count)| format!("{count} of {site}")));
+        let sites = some_of(missing.iter().map(|(site, count)| format!("{count} from {site}")));
         let text = format!("missing votes: {sites}; a client repeats its transaction until `workload.deadline`");
         (!missing.is_empty()).then(|| Sentence::summary(text))
     }

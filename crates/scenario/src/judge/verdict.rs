@@ -196,21 +196,21 @@ pub fn broken_bounds(summary: &Summary, expect: &Expect) -> Vec<(&'static str, S
         if let (Some(bound), Some((found, what))) = (bound, found)
             && found > bound
         {
-            broken.push((key, format!("{what}: {}; the limit is {bound}", found.rounded())));
+            broken.push((key, format!("{what} {}; the limit is {bound}", found.rounded())));
         }
     };
     let leaderless =
-        summary.leaderless.map(|(long, from)| (long, format!("without a leader from {} on", from.rounded())));
+        summary.leaderless.map(|(long, from)| (long, format!("without a leader from {} on, for", from.rounded())));
     time("leader-within", expect.leader_within, leaderless);
     let (gap, from) = summary.clients.longest_gap;
     time(
         "unavailable-at-most",
         expect.unavailable_at_most,
-        Some((gap, format!("no operation completed from {} on", from.rounded()))),
+        Some((gap, format!("no operation completed from {} on, for", from.rounded()))),
     );
     let longest = summary.doubts.as_ref().and_then(|doubts| doubts.longest()).unwrap_or(Nanos::ZERO);
-    time("in-doubt-at-most", expect.in_doubt_at_most, Some((longest, "the longest doubt".to_owned())));
-    let settled = summary.settled.map(|(took, _)| (took, "time until the cluster had settled".to_owned()));
+    time("in-doubt-at-most", expect.in_doubt_at_most, Some((longest, "the longest doubt:".to_owned())));
+    let settled = summary.settled.map(|(took, _)| (took, "time until the cluster had settled:".to_owned()));
     time("settles-within", expect.settles_within, settled);
     if let Some(bound) = expect.in_doubt_at_least.filter(|bound| longest < *bound) {
         let longest = longest.rounded();

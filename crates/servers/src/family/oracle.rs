@@ -268,8 +268,7 @@ impl Checks {
         if !is_final {
             return format!("an acknowledged write is lost: {write} is missing from {read}, after a restart");
         }
-        format!(
-            "an acknowledged write is lost: {write} is missing from the final read {read}; the run loses {all} in all"
-        )
+        let others = if all > 1 { format!("; {all} writes are lost in all") } else { String::new() };
+        format!("an acknowledged write is lost: {write} is missing from the final read {read}{others}")
     }
 }
