@@ -1,6 +1,7 @@
 //! Tests the command line as a user sees it: the program, its output and its exit codes.
 
 mod alarms;
+mod answers;
 mod as_written;
 mod assertions_of_servers;
 mod audits;
