@@ -13,13 +13,14 @@ import statistics
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from itertools import groupby
 from pathlib import Path
 
 import predict
 from conditions import KNOWN, KNOWN_MISSES, TEST_SET, TUNING_SET, name
 
 # A trial mostly waits, so several can share the processors. The calm time before each shows what that costs.
-TRIALS_AT_ONCE = 4
+TRIALS_AT_ONCE, STREAMS_AT_ONCE = 4, 16
 SEEDS, SEEDS_OF_SERVERS = 60, 9
 # With 60 seeds, the median of an outage varies by a tenth.
 SEEDS_OF_OUTAGES = 240
@@ -82,12 +83,36 @@ def misses(real, predicted, noise, points):
     return far | {key: ratio(key) for key in ["p50", "p90"] if points <= 10 and ratio(key) > 2}
 
 
-def is_worse(key, distance, recorded, points, error):
-    """Returns whether a miss is new or has grown. The real figures vary, so a share gets two of its standard errors,
-    and the factor of a known latency a quarter."""
+def standard_error(values):
+    return statistics.stdev(values) / math.sqrt(len(values))
+
+
+def is_clearly_apart(trials, share, predicted, noise):
+    """Returns whether a real percentile is off by more than a factor of two, even with two standard errors in its rank.
+
+    Timeouts double, so a few more late messages can double a percentile."""
+
+    def excess(limit):
+        served = [[it is not None and it <= limit for it in trial["latencies"]] for trial in trials]
+        shares = [statistics.mean(each) for each in served]
+        return statistics.mean(shares) - share, 2 * standard_error(shares)
+
+    predicted = min(max(predicted, noise), 1)
+    (below_half, half_error), (below_twice, twice_error) = excess(predicted / 2), excess(predicted * 2)
+    is_faster = predicted / 2 > noise and below_half > half_error
+    is_slower = predicted * 2 < 1 and -below_twice > twice_error
+    return is_faster or is_slower
+
+
+def is_worse(key, distance, recorded, points, trials, predicted, noise):
+    """Returns whether a miss is new or has grown. The real figures vary, so a share or a rank gets two of its standard
+    errors, and the factor of a known latency a quarter."""
     if key == "served":
+        error = 100 * standard_error([figures([trial])["served"] for trial in trials])
         return distance > (recorded or points) + 2 * error
-    return recorded is None or distance > 1.25 * recorded
+    if recorded is not None:
+        return distance > 1.25 * recorded
+    return key == "outage" or is_clearly_apart(trials, {"p50": 0.5, "p90": 0.9}[key], predicted[key], noise)
 
 
 def in_words(figures):
@@ -101,8 +126,10 @@ def in_words(figures):
 
 def compare(program, folder, conditions, points):
     """Prints a line for each prediction, and returns the number of figures that have become worse."""
-    with ThreadPoolExecutor(TRIALS_AT_ONCE) as pool:
-        pending = [[pool.submit(trial, it, turn, folder) for turn in range(trials_of(it))] for it in conditions]
+    pending = []
+    for is_stream, alike in groupby(conditions, lambda it: it["system"] == "stream"):
+        with ThreadPoolExecutor(STREAMS_AT_ONCE if is_stream else TRIALS_AT_ONCE) as pool:
+            pending += [[pool.submit(trial, it, turn, folder) for turn in range(trials_of(it))] for it in alike]
 
     worse = 0
     for condition, trials in zip(conditions, ([one.result() for one in some] for some in pending)):
@@ -114,10 +141,9 @@ def compare(program, folder, conditions, points):
         for model, predicted in predictions(program, condition, as_server=conditions is KNOWN).items():
             far = misses(real, predicted, noise, points)
             print(f"    {model} {in_words(predicted)}{'; MISSES ' if far else ''}{', '.join(far)}", flush=True)
-            error = 100 * statistics.stdev(spread) / math.sqrt(len(spread))
             for key, distance in far.items():
                 recorded = KNOWN_MISSES.get((name(condition), model, key))
-                if is_worse(key, distance, recorded, points, error):
+                if is_worse(key, distance, recorded, points, trials, predicted, noise):
                     print(f"    WORSE: {key} is at {distance:.2f}; the record is {recorded or 'no miss'}", flush=True)
                     worse += 1
     return worse
