@@ -42,7 +42,7 @@ fn an_assertion_counts_in_every_process() {
         (json!({ "config": { "tests": null, "driver": "./a" } }), "a", format!("read op; {fails}; sleep 9")),
     ] {
         let project = template("processes", changes).with("t/parallel_driver_a", "sleep 1").with(file, &script);
-        let report = project.expect("run s.json", 1, "all is well: n1");
+        let report = project.expect("run s.json", 1, "`all is well`: n1");
         assert!(report.contains(r#"{"order":7}"#), "{report}");
     }
 }
@@ -91,7 +91,7 @@ fn a_damaged_assertion_is_quoted_and_never_passes() {
 #[ignore = "needs namespaces"]
 fn a_command_must_end_with_zero() {
     let project = template("exit", json!({})).with("t/serial_driver_a", "echo no luck; exit 3");
-    assert!(project.expect("run s.json", 1, "serial_driver_a exits with 0: ").contains("no luck"));
+    assert!(project.expect("run s.json", 1, "`serial_driver_a exits with 0`: ").contains("no luck"));
     project.with("t/serial_driver_a", "sleep 9999").expect("run s.json", 3, "`serial_driver_a` has not ended");
 
     let project = template("exit", json!({ "faults": fault("kill", "n1") })).with("t/serial_driver_a", "sleep 3");
