@@ -260,8 +260,18 @@ fn runs_are_held_to_the_bounds_after_every_plan() {
         }
     }
     for entry in entries {
-        // The bounds of replicated commit need about ten seconds more than its clients continue.
-        assert!(by_protocol[entry.name] > 20 || entry.name == "replicated-commit", "{}: {by_protocol:?}", entry.name);
+        assert!(by_protocol[entry.name] > 20, "{}: {by_protocol:?}", entry.name);
+    }
+}
+
+/// The limits begin when the last late message has arrived, so the time after a plan must include its delay.
+#[test]
+fn clients_outlast_the_late_messages_of_a_plan() {
+    for protocol in ["raft", "hash-ring", "two-phase-commit"] {
+        for plan in ["default", "duplicate-everything"] {
+            let text = format!(r#"{{"protocol": "{protocol}", "nodes": 5, "plan": "{plan}", "run": {{"for": "3s"}}}}"#);
+            assert!(checked(&run_text(&text, 0).summary, "progress") > 0, "{protocol} under {plan}");
+        }
     }
 }
 

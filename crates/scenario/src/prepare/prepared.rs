@@ -240,7 +240,7 @@ fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &N
         ("says its liveness bound", &|| _ = config.liveness_bound(file.nodes, &delays)),
         ("lists its deadlines", &|| _ = config.deadlines(file.nodes)),
         ("says how quick it is", &|| _ = liveness_bounds(config, file, &delays, network)),
-        ("says how long to go on after a plan", &|| _ = time_after_plan(config, file.nodes, &delays)),
+        ("says how long to go on after a plan", &|| _ = time_after_plan(config, file.nodes, &delays, network)),
         ("describes its configuration", &|| _ = config.configuration()),
         ("says what it does not guarantee", &|| _ = config.not_guaranteed()),
     ];
@@ -280,7 +280,7 @@ fn time_after_faults(
     found: &mut Vec<Problem>,
 ) -> Option<Nanos> {
     let delays = delays(file, network);
-    let after_plan = declared.plan.as_ref().map(|_| time_after_plan(config, file.nodes, &delays));
+    let after_plan = declared.plan.as_ref().map(|_| time_after_plan(config, file.nodes, &delays, network));
     let after_faults = file.run.after_faults.or(after_plan);
 
     let bound = config.liveness_bound(file.nodes, &delays);

@@ -5,7 +5,7 @@ use crate::file::scenario_file::ScenarioFile;
 use crate::protocol::erased::Configured;
 use splitbrain_core::node::{Delays, Nanos};
 use splitbrain_engine::config::{NetworkConfig, Transport};
-use splitbrain_engine::network::model::{LinkModel, NetworkModel};
+use splitbrain_engine::network::model::{LinkModel, ModelChange, NetworkModel};
 use splitbrain_engine::observe::liveness::LivenessBounds;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 
@@ -84,13 +84,27 @@ pub(crate) fn liveness_bounds(
 
 /// Returns how long clients continue to work after the faults of a plan: long enough to detect a cluster that exceeds
 /// its time limits. If that takes more than forty base timeouts of the protocol, returns only four of them.
-pub(crate) fn time_after_plan(config: &dyn Configured, nodes: u32, delays: &Delays) -> Nanos {
+pub(crate) fn time_after_plan(config: &dyn Configured, nodes: u32, delays: &Delays, network: &NetworkModel) -> Nanos {
     let pace = config.base_timeout();
     // In a family with leaders, the cluster has usually recovered after one or two elections.
     let recovery = if config.protocol().family.has_leaders { pace * 4 } else { config.recovery_bound(nodes, delays) };
     let steady = config.steady_bound(nodes, delays).unwrap_or_default();
     let needed = recovery + steady + delays.retry_max * 2 + pace * 2;
-    if needed <= pace * 40 { needed } else { pace * 4 }
+    if needed > pace * 40 {
+        return pace * 4;
+    }
+
+    // The limits begin only when the last late message has arrived. A run cannot wait for one that takes hours.
+    let late = network.changes.iter().map(longest_delay).max().unwrap_or_default();
+    late.min(pace * 40) + needed
+}
+
+/// Returns how long after the end of a fault a message that it has delayed can arrive.
+fn longest_delay(change: &ModelChange) -> Nanos {
+    let latency = change.latency.as_ref().map_or(Nanos::ZERO, |latency| latency.max());
+    let straggle = change.straggle.map_or(Nanos::ZERO, |straggle| straggle.length.max);
+    let replay = change.replay.map_or(Nanos::ZERO, |replay| replay.after.max);
+    latency + straggle + replay
 }
 
 const FOREVER: Nanos = Nanos(u64::MAX);
