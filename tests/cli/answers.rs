@@ -26,6 +26,17 @@ fn a_useless_answer_is_no_success() {
 }
 
 #[test]
+fn a_pass_says_if_the_run_was_too_short_to_judge_progress() {
+    let scenario = "{protocol: raft, nodes: 3, plan: duplicate-everything, duration: 2s}";
+    let short = run(scenario, &["--set", "run.after_faults=1s"]);
+    assert!(answer(&short).starts_with("Every guarantee that was checked held"), "{}", short.out);
+    assert!(short.value("unchecked").starts_with("progress: "), "{}", short.out);
+
+    let whole = run(scenario, &[]);
+    assert!(answer(&whole).starts_with("Every guarantee held") && !whole.out.contains("unchecked"), "{}", whole.out);
+}
+
+#[test]
 fn a_violation_does_not_hide_the_outage_that_it_ends() {
     let faults = "['crash leader at 1s for 2s', {crash: all, at: 5s, for: 1s, disk: empty}]";
     let ran = run(&format!("{{protocol: raft, nodes: 3, duration: 8s, faults: {faults}}}"), &["-v"]);

@@ -51,10 +51,7 @@ pub fn text_with(
     sheet.add("leaders", [if verbose { leaders(summary) } else { Vec::new() }, account.of_terms()].concat());
     sheet.block(crate::properties::table(&summary.sometimes, false));
     sheet.add("faults", faults(summary, verbose));
-    if !summary.not_guaranteed.is_empty() {
-        let checks = listed(&summary.not_guaranteed);
-        sheet.add("unchecked", [format!("with these settings, the protocol does not promise {checks}")]);
-    }
+    sheet.add("unchecked", unchecked(summary, account));
     if let Some((seeds, latest)) = seeds {
         let (run, of_all, first) = (latest - seeds.first + 1, seeds.count(), seeds.first);
         sheet.add("seeds", [format!("{run} of {of_all} ran, starting with {first}; this is seed {seed}")]);
@@ -65,6 +62,19 @@ pub fn text_with(
     sheet.add("repeat", [repeat(scenario, seed, finished)]);
     next_steps(&mut sheet, scenario, seed, finished);
     sheet.text()
+}
+
+/// Names the checks about which a pass says nothing.
+fn unchecked(summary: &Summary, account: &Account) -> Vec<String> {
+    let mut lines = Vec::new();
+    if !summary.not_guaranteed.is_empty() {
+        lines.push(format!("with these settings, the protocol does not promise {}", listed(&summary.not_guaranteed)));
+    }
+    if account.is_progress_unchecked {
+        lines
+            .push("progress: the run ended before a client could exceed its time limit; see `run.after_faults`".into());
+    }
+    lines
 }
 
 /// Adds what explains the verdict.

@@ -90,6 +90,10 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
         self.released.as_inner()?.short_timeout()
     }
 
+    fn limits_progress_after_faults(&self) -> bool {
+        self.released.as_inner().is_some_and(inner::Runnable::limits_progress_after_faults)
+    }
+
     fn quorums(&self) -> Vec<splitbrain_core::node::Need> {
         Vec::new()
     }

@@ -21,7 +21,7 @@ pub(super) fn verdict(finished: &Finished, expect: &Expect, account: &Account, i
     let word = expected.clone().unwrap_or_else(|| verdict.kind.to_string());
 
     if verdict.kind == VerdictKind::Pass && summary.ending == Ending::Completed {
-        let is_whole = expect.except.is_empty() && summary.not_guaranteed.is_empty();
+        let is_whole = expect.except.is_empty() && summary.not_guaranteed.is_empty() && !account.is_progress_unchecked;
         let held = if is_whole { "Every guarantee held" } else { "Every guarantee that was checked held" };
         let answer = match &caveats(finished, &outages, account)[..] {
             [] if summary.clients.begun == 0 => held.to_owned(),

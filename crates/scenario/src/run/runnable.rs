@@ -87,6 +87,8 @@ pub trait Runnable: Seeded {
     fn probing_operations(&self) -> &'static [&'static str];
     /// Names a timeout of the protocol that is too short for the usual delays of the network and the disks.
     fn short_timeout(&self) -> Option<String>;
+    /// Returns whether the clients continue after the faults, and are then held to the time limit of `progress`.
+    fn limits_progress_after_faults(&self) -> bool;
     /// Returns whether an open load can replace the clients.
     fn takes_open_load(&self) -> bool;
     /// Returns the requests of `seed` under an open load; `None` if the scenario takes none.
@@ -245,6 +247,12 @@ impl Runnable for Prepared {
 
     fn short_timeout(&self) -> Option<String> {
         self.usually_too_short()
+    }
+
+    fn limits_progress_after_faults(&self) -> bool {
+        let (file, setup) = (&self.scenario.file, self.setup(0, false));
+        let counts = file.expect.stalls.is_none() && !self.except.iter().any(|check| check == "progress");
+        counts && file.schedule.is_none() && setup.after_faults > Nanos::ZERO && setup.bounds_after_faults.is_some()
     }
 
     fn takes_open_load(&self) -> bool {
