@@ -235,6 +235,16 @@ fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
     let link = tab.evaluate("document.querySelector('#status a').href").as_str().unwrap().to_owned();
     let mut other = Tab::open(&link);
     other.wait_for("app.failure.isOpen");
+
+    // On a busy machine, the explanation is ready before the page has packed its own address.
+    let packs_late = "{ const read = Response.prototype.arrayBuffer;
+        Response.prototype.arrayBuffer = async function () {
+            while (window.app && !app.run.isExplained) await new Promise((resolve) => setTimeout(resolve, 5));
+            return read.call(this);
+        } }";
+    other.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": packs_late }));
+    other.reload();
+    assert_eq!(other.evaluate("app.failure.isOpen"), true);
     other.click("#to-cluster");
     other.save_and_repeat("violated");
     let ran = splitbrain(&["run", &link]);

@@ -316,13 +316,15 @@ async function startPage(open, playsAtOnce = true) {
     throw error;
   }
 
-  const { player, run, diagram, diagrams } = window.app;
+  const { player, run, diagram, diagrams, failure } = window.app;
   const hasCluster = run.nodes > 0;
+  // The site opens the steps of a failure as soon as it knows them, which may be before the page is ready.
+  const showsSteps = failure.isOpen || (playsAtOnce && run.failure && !/step=/.test(location.hash));
   byId("player").hidden = !hasCluster;
   // Programs with logs have timeouts of seconds.
   if (!byId("logs-section").hidden) control("speed", HTMLSelectElement).value = "0.1";
   player.showDiagram(!hasCluster || diagrams.length > 1);
-  if (playsAtOnce && run.failure && !/step=/.test(location.hash)) window.app.failure.open();
+  if (showsSteps) failure.open();
   if (playsAtOnce && !run.failure && !byId("stage").hidden && diagram.selected === 0) {
     player.seek(0);
     player.setPlaying(!matchMedia("(prefers-reduced-motion)").matches);
