@@ -75,10 +75,12 @@ needs_shop() {
 
 # Requires a program to give the pinned digests of the scenarios whose line in tests/digests.txt matches a pattern.
 has_pinned_digests() {
-    local id seed digest count=0
+    local id seed digest options count=0
     while read -r id seed digest; do
+        # A schedule takes no seed.
+        if grep --quiet '"schedule":' "scenarios/$id.json"; then options=(); else options=(--seed "$seed"); fi
         # A bug that a seed does not show ends with exit code 1; only the digest matters here.
-        [[ "$("$1" run "$id" --seed "$seed" 2>&1)" == *"$digest"* ]] || fail "$id from seed $seed does not give $digest"
+        [[ "$("$1" run "$id" "${options[@]}" 2>&1)" == *"$digest"* ]] || fail "$id, seed $seed: expected $digest"
         count=$((count + 1))
     done < <(grep -v '^#' tests/digests.txt | grep -e "$2")
 
