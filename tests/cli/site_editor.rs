@@ -70,7 +70,7 @@ fn a_visitor_pastes_a_script_reloads_finds_its_bug_shares_it_and_repairs_it() {
             "{}",
             other.text("#editor-result")
         );
-        // The whole search takes a minute, so only one size waits for it.
+        // The whole search takes minutes, so only one size waits for it.
         if size == DESK {
             other.wait_for(IS_DONE);
             assert!(
