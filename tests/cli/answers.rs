@@ -32,6 +32,10 @@ fn a_pass_says_if_the_run_was_too_short_to_judge_progress() {
     assert!(answer(&short).starts_with("Every guarantee that was checked held"), "{}", short.out);
     assert!(short.value("unchecked").starts_with("progress: "), "{}", short.out);
 
+    let sweep =
+        splitbrain(&["sweep", &file("short.yaml", scenario), "--set", "run.after_faults=1s", "--seeds", "0..3"]);
+    assert!(answer(&sweep).starts_with("Every guarantee that was checked held"), "{}", sweep.out);
+
     let whole = run(scenario, &[]);
     assert!(answer(&whole).starts_with("Every guarantee held") && !whole.out.contains("unchecked"), "{}", whole.out);
 }

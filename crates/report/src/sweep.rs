@@ -86,8 +86,8 @@ fn answer<'r>(scenario: &Scenario, report: &'r SweepReport) -> (String, &'r [Str
     let bugs = report.bugs.iter().filter(|bug| bug.seeds > 0);
     caveats.extend(bugs.map(|bug| format!("the planted bug {} took effect in {}", bug.bug, number(bug.seeds))));
 
-    let checked = if expect.except.is_empty() { "" } else { " that was checked" };
-    let held = format!("Every guarantee{checked} held in {seeds}");
+    // A run can be too short for a time limit to apply, and a sweep does not count such runs.
+    let held = format!("Every guarantee that was checked held in {seeds}");
     (if caveats.is_empty() { held } else { format!("{held}, but {}", in_a_row(&caveats)) }, &report.reasons)
 }
 
