@@ -111,5 +111,5 @@ fn path_of(change: &str) -> String {
 
 /// Returns whether an override sets this path, or one below it.
 fn sets(overrides: &[String], path: &str) -> bool {
-    overrides.iter().any(|change| path_of(change).starts_with(path))
+    overrides.iter().any(|change| splitbrain_scenario::lies_in(&path_of(change), path))
 }

@@ -51,5 +51,6 @@ pub use run::runnable::{Runnable, Seeded};
 pub use swarm::exercised;
 pub use text::document::json_of;
 pub use text::problem::{Problem, ProblemKind, ScenarioError};
-pub use text::source::{LINK_MARK, bytes_of};
+pub use text::sections::lies_in;
+pub use text::source::{LINK_MARK, bytes_of, files_read};
 pub use text::strict::Strict;

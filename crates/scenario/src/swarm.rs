@@ -238,7 +238,7 @@ impl Swarm {
         let mut overrides = self.scenario.overrides.clone();
 
         // The faults already contain their overrides, and `faults+=…` must not add one twice.
-        let draws_faults = self.scenario.file.swarm.keys().any(|path| path.starts_with("faults"));
+        let draws_faults = self.scenario.file.swarm.keys().any(|path| crate::text::sections::lies_in(path, "faults"));
         self.keep_delays(&mut scenario);
         for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")).chain(further) {
             apply_override(&mut scenario, change).ok()?;

@@ -83,12 +83,26 @@ pub(super) fn unit(name: &str) -> Option<char> {
 
 /// Returns whether a name often belongs to a key, although it has other uses too.
 pub(super) fn may_be_key(name: &str) -> bool {
-    const WORDS: [&str; 14] = [
-        "key", "path", "obj", "register", "resource", "name", "item", "row", "var", "doc", "addr", "queue", "lock",
-        "topic",
+    const WORDS: [&str; 18] = [
+        "key", "path", "obj", "object", "register", "resource", "name", "item", "row", "var", "variable", "doc",
+        "document", "addr", "address", "queue", "lock", "topic",
     ];
-    let name = letters(name);
-    WORDS.iter().any(|word| name.starts_with(word)) || name.ends_with("key")
+    let word = first_word(name);
+    let stem = without_ending(&word, &["id", "name", "s"]);
+    WORDS.contains(&word.as_str()) || WORDS.contains(&stem) || letters(name).ends_with("key")
+}
+
+/// Returns `row` for `row_id`, `RowId` and `ROW2`.
+fn first_word(name: &str) -> String {
+    let mut word = String::new();
+    for letter in name.chars().skip_while(|letter| !letter.is_alphabetic()) {
+        let begins_next = letter.is_uppercase() && word.ends_with(char::is_lowercase);
+        if begins_next || !letter.is_alphabetic() {
+            break;
+        }
+        word.push(letter);
+    }
+    word.to_lowercase()
 }
 
 /// Makes `ClientId`, `client_id` and `client-id` equal.

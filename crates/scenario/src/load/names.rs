@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Harness, Nanos, PlantedBug, predates_bug_counts};
 use splitbrain_core::spec::family::{FactShape, Invariant};
-use splitbrain_core::spec::names::{nearest, unknown};
+use splitbrain_core::spec::names::{meant, slip_of, unknown};
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
@@ -122,10 +122,9 @@ pub(crate) fn check_names(scenario: &Scenario, vocabulary: &Vocabulary, found: &
     }
     for (place, name) in expect.except.iter().enumerate() {
         let key = format!("expect.except[{place}]");
-        // A name that is nearly one of ours is more likely a typo than the check of a program.
-        if !vocabulary.has_own_checks
-            || nearest(name, invariants).is_some_and(|ours| ours.len().abs_diff(name.len()) < 2)
-        {
+        // A name that is one slip away from one of ours is more likely a typo than the check of a program.
+        let is_typo = meant(name, invariants).or(slip_of(name, invariants)).is_some();
+        if !vocabulary.has_own_checks || is_typo {
             known(&key, "invariant", name, invariants, found);
         }
         if name == "no-panic" {

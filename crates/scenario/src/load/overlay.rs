@@ -8,6 +8,7 @@ use crate::load::values::{DISTRIBUTIONS, LINK_KEYS};
 use crate::text::document::{Object, move_into, rename};
 use crate::text::json;
 use crate::text::problem::Problem;
+use crate::text::sections::lies_in;
 use crate::text::verbatim::{is_text, reaches_program};
 use crate::text::yaml::plain_scalar;
 use serde_json::{Value, json};
@@ -41,7 +42,7 @@ pub fn set_value(scenario: &mut Value, path: &str, mut value: Value) -> Result<(
 
     let mut path = path;
     if let Some((usual, unit)) = without_unit(path).filter(|_| value.is_number())
-        && !["config", "node_config"].iter().any(|section| path.starts_with(section))
+        && !["config", "node_config"].iter().any(|section| lies_in(path, section))
     {
         (path, value) = (usual, json!(format!("{value}{unit}")));
     }
@@ -131,7 +132,7 @@ fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, Strin
     }
 
     let mut here = scenario;
-    let is_in_config = path.starts_with("config");
+    let is_in_config = lies_in(path, "config");
     for (depth, &key) in steps.iter().enumerate() {
         let outer = depth.checked_sub(1).filter(|_| !is_in_config).map_or("", |outer| steps[outer]);
         let is_delay = ["latency", "sync"].contains(&outer);

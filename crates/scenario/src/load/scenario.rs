@@ -281,9 +281,21 @@ impl Scenario {
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
         suggest_short_keys(&mut problems);
+        suggest_round_trips(&mut problems, &self.file);
         add_examples(&mut problems);
         let text = script.map_or_else(|| self.text.clone(), |script| script.source);
         ScenarioError { origin: self.origin.clone(), problems, text: Some(text) }
+    }
+}
+
+/// People who have zones look for their distances in `latency`.
+fn suggest_round_trips(problems: &mut [Problem], file: &ScenarioFile) {
+    if file.network.zones.is_empty() {
+        return;
+    }
+    let is_of_latency = |problem: &&mut Problem| crate::text::sections::lies_in(&problem.key, "network.latency");
+    for problem in problems.iter_mut().filter(is_of_latency) {
+        problem.message += "; `network.rtt` has the round trips between zones";
     }
 }
 

@@ -33,7 +33,6 @@ pub(crate) fn expand(keys: &mut Object, problems: &mut Vec<Problem>) {
     if let Some(network) = keys.get_mut("network") {
         network.as_object_mut().into_iter().for_each(join_latency);
         expand_links(network);
-        problems.extend(network.as_object_mut().and_then(latency_of_zones));
         items(network.get_mut("overrides")).filter_map(Value::as_object_mut).for_each(expand_change_of_links);
     }
 }
@@ -99,15 +98,6 @@ fn join_latency(network: &mut Object) {
         network.retain(|key, _| !used.contains(&key.as_str()));
         network.insert("latency".to_owned(), json!(range));
     }
-}
-
-/// Refuses a `latency` whose keys name zones.
-fn latency_of_zones(network: &mut Object) -> Option<Problem> {
-    let (zones, latency) = (network.get("zones")?.as_object()?, network.get("latency")?.as_object()?);
-    latency.keys().find(|key| zones.keys().any(|zone| key.split([' ', '>']).any(|word| word.starts_with(zone))))?;
-    network.remove("latency");
-    let why = "found zones, expected one latency for all links: `network.rtt` has the round trips between zones";
-    Some(Problem::at("network.latency", why))
 }
 
 /// A latency without a distribution is constant, or uniform between its ends.

@@ -55,7 +55,7 @@ fn remove_bad_parts(
 }
 
 /// Returns whether `path` is equal to `part` or inside it.
-pub(crate) fn lies_in(path: &str, part: &str) -> bool {
+pub fn lies_in(path: &str, part: &str) -> bool {
     let rest = path.strip_prefix(part);
     rest.is_some_and(|rest| part.is_empty() || rest.is_empty() || rest.starts_with(['.', '[']))
 }

@@ -3,6 +3,7 @@
 use crate::text::problem::{Problem, ScenarioError};
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::text::{decode, plain};
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -41,19 +42,32 @@ pub(crate) const STDIN: &str = "-";
 /// What precedes the run in a link to the site.
 pub const LINK_MARK: &str = "#run=";
 
+/// The paths that [`bytes_of`] has been asked for.
+static FILES_READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+/// Returns the paths of all scenarios, scripts and similar files that this process has read, with `-` for standard
+/// input. No output may replace one of them.
+pub fn files_read() -> Vec<PathBuf> {
+    FILES_READ.lock().unwrap_or_else(PoisonError::into_inner).iter().cloned().collect()
+}
+
 /// Reads a file, or standard input for `-`, and converts its encoding and line ends. Stops at the length limit, because
 /// a device may never end.
 ///
 /// A stream can be read only once, so its content is cached for later calls.
 pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
     static STREAMS: Mutex<SortedMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(SortedMap::new());
+    FILES_READ.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
+
+    let too_long = || format!("is too long: a scenario has at most {FILE_MAX} bytes");
+    if std::fs::metadata(path).is_ok_and(|found| found.len() > FILE_MAX) {
+        return Err(too_long());
+    }
     let all = |source: &mut dyn Read| {
         let mut bytes = Vec::new();
         match source.take(FILE_MAX + 1).read_to_end(&mut bytes) {
             Err(error) => Err(format!("the file cannot be read: {}", plain(&error).to_lowercase())),
-            Ok(count) if count as u64 > FILE_MAX => {
-                Err(format!("is too long: a scenario has at most {FILE_MAX} bytes"))
-            }
+            Ok(count) if count as u64 > FILE_MAX => Err(too_long()),
             Ok(_) => decode(&bytes),
         }
     };
