@@ -1,8 +1,7 @@
 //! The command-line tool, with the protocols that are part of splitbrain.
 
-#[cfg(feature = "allocator")]
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: splitbrain_allocator::Limited = splitbrain_allocator::Limited;
 
 fn main() -> std::process::ExitCode {
     splitbrain::main(&[])

@@ -3,6 +3,7 @@
 mod dependencies;
 mod documents;
 mod folders;
+mod output;
 mod released;
 mod stages;
 
@@ -169,13 +170,15 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
 }
 
 /// The options and the results of a run are values. These files keep something else per thread.
-const THREAD_LOCALS: [&str; 7] = [
+const THREAD_LOCALS: [&str; 8] = [
     // The step from which planted bugs rest, in a run that only explains another one. The engine cannot reach them.
     "crates/core/src/node/correction.rs",
     // Two default methods call each other, and a node may implement neither.
     "crates/core/src/node/deprecated.rs",
     // A panic hook has no arguments of ours.
     "crates/engine/src/cluster/panics.rs",
+    // Nor has an allocator.
+    "crates/engine/src/run/memory.rs",
     // Two caches of pure functions.
     "crates/protocols/placement/src/hash_ring/surveys.rs",
     "crates/protocols/stores/src/dynamo/membership.rs",
@@ -189,74 +192,6 @@ const THREAD_LOCALS: [&str; 7] = [
 fn no_value_of_a_run_travels_in_a_thread_local() {
     let found = source().into_iter().filter(|(_, text)| code(text).any(|(_, line)| line.contains("thread_local!")));
     assert_eq!(Vec::from_iter(found.map(|(file, _)| file)), THREAD_LOCALS);
-}
-
-const DRIVER: &str = "crates/servers/src/drivers/command.rs";
-// These write only to the memory of a private namespace.
-const NAMESPACE: &str = "crates/cli/src/shared/travel/namespace.rs";
-const UNPACK: &str = "crates/cli/src/shared/travel/packed/unpack.rs";
-const OUTPUT: &str = "crates/cli/src/shared/output.rs";
-
-/// Only two files may write output. They escape it, and they know which files may be replaced. A driver is a program
-/// of its own, which prints JSON.
-#[test]
-fn output_has_one_way_out() {
-    const WAYS: &[(&str, &[&str])] = &[
-        ("println!(", &[]),
-        (" print!(", &[]),
-        // `exec` passes on the bytes of its program unchanged.
-        ("io::stdout()", &["crates/host/src/exec/streams.rs", OUTPUT, "crates/cli/src/dispatch.rs", DRIVER]),
-        // These files report panics, the seeds that cause them, and the numbers of a test that passes.
-        (
-            "io::stderr()",
-            &[
-                "src/cli.rs",
-                "crates/host/src/exec/streams.rs",
-                OUTPUT,
-                "crates/engine/src/cluster/panics.rs",
-                "crates/search/src/sweep/seed.rs",
-                "crates/simple/src/cluster.rs",
-                DRIVER,
-            ],
-        ),
-        // The name of a test's page depends on its content, so it replaces nothing else.
-        ("fs::write", &["crates/simple/src/page.rs", NAMESPACE]),
-        // These files belong to a simulated machine, or to the emptied folder of an inspection.
-        (
-            "File::create",
-            &[
-                "crates/supervisor/src/journal/restore.rs",
-                "crates/supervisor/src/snapshot/trees.rs",
-                "crates/supervisor/src/core_file.rs",
-                NAMESPACE,
-                UNPACK,
-            ],
-        ),
-        // Results that resume are appended to their files.
-        (
-            "OpenOptions",
-            &[
-                "crates/cli/src/shared/write.rs",
-                "crates/experiment/src/resume.rs",
-                "crates/results/src/writer.rs",
-                UNPACK,
-            ],
-        ),
-        // Reports must join their lines with `escape::joined`. The listed files join complete texts, or data that is
-        // not printed.
-        (r#"join("\n")"#, &["crates/cli/src/commands/explain.rs", OUTPUT, "crates/cli/src/commands/trace.rs"]),
-    ];
-    for (file, text) in source() {
-        let above = ["crates/cli/src/", "crates/report/src/"].iter().any(|folder| file.starts_with(folder));
-        for (number, line) in code(&text) {
-            for (way, allowed) in WAYS.iter().filter(|(way, _)| above || !way.starts_with("join")) {
-                assert!(
-                    !line.contains(way) || allowed.contains(&file.as_str()),
-                    "{file}:{number}: {way}: see cli/src/shared/output.rs"
-                );
-            }
-        }
-    }
 }
 
 #[test]

@@ -18,6 +18,10 @@ const SECOND: u128 = 1_000_000_000;
 impl Size {
     /// The default size of a link's queue: 64 kB.
     pub const DEFAULT_QUEUE: Size = Size(64_000);
+
+    /// The default limit on the memory of a run: 2 GB.
+    #[doc(hidden)]
+    pub const DEFAULT_MEMORY: Size = Size(2_000_000_000);
 }
 
 impl Rate {

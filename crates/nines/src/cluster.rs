@@ -124,7 +124,8 @@ impl Cluster {
 
         (file.faults, file.failures, file.plan) = Default::default();
         (file.seeds, file.swarm, file.workload.warm_up) = Default::default();
-        file.run = RunConfig { events: file.run.events, survivors: Survivors::All, ..RunConfig::default() };
+        let RunConfig { events, memory, .. } = file.run;
+        file.run = RunConfig { events, memory, survivors: Survivors::All, ..RunConfig::default() };
         file.expect = file.expect.of_measurements().into();
         // A rate holds for every disk, however many have failed.
         file.disk.budget = None;

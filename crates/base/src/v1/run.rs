@@ -84,7 +84,7 @@ convert_struct!(Setup = setup::Setup {
     nodes, network, disk, run_for, events_max, bounds, too_short, after_faults, bounds_after_faults,
     deaf_are_harmless, keeps_connected_leaders, liveness_bound, exchange, disk_budget, survivors, needs,
     final_reads, except, watched, blocks, redraw, draws, seed, record, twins;
-    faults, workload; client_zones, delivery, measured_sync
+    faults, workload; client_zones, delivery, measured_sync, memory_max
 });
 
 /// The results of a run.

@@ -7,7 +7,7 @@
 //! | `faults` | the agenda of the faults, and their effects on the world |
 //! | `nemesis` | the faults that a search adds while a run goes on |
 //! | `phases` | recovery, read-back and the outcome |
-//! | `limits`, `livelock`, `interrupt` | the reasons to give up a run |
+//! | `limits`, `memory`, `livelock`, `interrupt` | the reasons to give up a run |
 //! | `schedule`, `scripted`, `subset` | the format of schedules; playing one; playing a part of one |
 
 mod client_actions;
@@ -18,6 +18,7 @@ mod inbox;
 pub mod interrupt;
 mod limits;
 mod livelock;
+pub mod memory;
 pub mod nemesis;
 mod phases;
 pub(crate) mod queue;

@@ -33,6 +33,8 @@ pub struct Setup {
     pub run_for: Nanos,
     /// The maximum number of events in the run.
     pub events_max: u64,
+    /// The maximum amount of memory that the run holds, if there is one.
+    pub memory_max: Option<crate::units::Size>,
     /// The protocol's time limits in stable periods. `None` if there are none, for example because the network loses
     /// too many messages.
     pub bounds: Option<LivenessBounds>,

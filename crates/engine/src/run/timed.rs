@@ -59,6 +59,7 @@ pub(crate) struct TimedRun<'s> {
 
 impl<'s> TimedRun<'s> {
     fn new(setup: &'s Setup, added: &'s [OnceCell<Fault>], mut blueprint: Blueprint) -> Self {
+        let limits = Limits::new(setup);
         let faults = Injector::new(setup, &blueprint);
         let reads_back = blueprint.read_back && blueprint.script.is_none();
         let losses = Losses::new(blueprint.counts_losses);
@@ -73,7 +74,7 @@ impl<'s> TimedRun<'s> {
             reads_back,
             workload_end: None,
             losses,
-            limits: Limits::new(setup),
+            limits,
             livelock: LivelockWatch::default(),
             line_sink,
         }

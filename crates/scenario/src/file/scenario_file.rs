@@ -12,6 +12,7 @@ use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_engine::overrides::{Draw, Redraw};
+use splitbrain_engine::units::Size;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -170,6 +171,9 @@ pub struct RunConfig {
     pub after_faults: Option<Nanos>,
     /// The maximum number of events. A run that needs more ends as undecided.
     pub events: u64,
+    /// The maximum amount of memory. A run that needs more ends as undecided. Default: 2GB.
+    #[serde(skip_serializing_if = "is_default_memory")]
+    pub memory: Size,
     /// The nodes that heal when the faults end: `drawn`, `all` or a list of nodes. `drawn` picks at random at least as
     /// many as the protocol needs.
     #[serde(alias = "core")]
@@ -192,12 +196,17 @@ pub struct RunConfig {
     pub draws: Vec<Draw>,
 }
 
+fn is_default_memory(memory: &Size) -> bool {
+    *memory == Size::DEFAULT_MEMORY
+}
+
 impl Default for RunConfig {
     fn default() -> Self {
         RunConfig {
             length: Nanos::from_secs(10),
             after_faults: None,
             events: 50_000_000,
+            memory: Size::DEFAULT_MEMORY,
             survivors: Survivors::Drawn,
             cut_off: true,
             read_back: true,

@@ -281,6 +281,7 @@ impl Prepared {
             workload: self.workload(),
             run_for: file.faults_end(),
             events_max: file.run.events,
+            memory_max: Some(file.run.memory),
             bounds: bounds(&self.network),
             too_short: too_short(&*self.config, file, &delays).or_else(|| self.equal_timeouts()),
             after_faults: file.run.after_faults.unwrap_or_default(),
