@@ -236,6 +236,10 @@ impl<'s> Shrinker<'s> {
     fn remove_groups(&mut self, groups: &[Vec<usize>]) -> bool {
         let before = self.kept.len();
         for group in groups {
+            // Finding the consequences of a group takes as long as the run, even if no attempt follows.
+            if self.is_stopped() {
+                break;
+            }
             if group.iter().any(|step| self.kept.binary_search(step).is_ok()) {
                 let rest = self.without_consequences(group);
                 self.attempt(1, &|_, _| rest.clone());
