@@ -108,12 +108,22 @@ fn section(command: &Help, shared: &Shared, text: &mut String) {
     }
 }
 
-fn reference() -> String {
+fn all_commands() -> Vec<Help> {
     let overview = help_text(&[]);
     let listed = overview
         .lines()
         .filter_map(|line| line.strip_prefix("  ").or(line.strip_prefix("* "))?.split_whitespace().next());
-    let commands: Vec<Help> = listed.filter(|name| !name.starts_with('-')).map(help).collect();
+    listed.filter(|name| !name.starts_with('-')).map(help).collect()
+}
+
+/// Returns the command and the syntax of every argument, such as `view` and `-o, --out <FILE>`.
+pub fn all_arguments() -> Vec<(String, String)> {
+    let of_command = |help: Help| help.arguments.into_iter().map(move |argument| (help.name.clone(), argument.syntax));
+    all_commands().into_iter().flat_map(of_command).collect()
+}
+
+fn reference() -> String {
+    let commands = all_commands();
     let shared = shared(&commands);
 
     let mut text = "\n## Shared arguments\n\n| argument | meaning | commands |\n|---|---|---|\n".to_owned();

@@ -358,6 +358,8 @@ fn stored_results_still_merge() {
         ("sweep", 1, "election-safety: "),
         ("hunt", 1, "violated durable-before-send: 2 seeds"),
         ("chart", 0, "paxos.svg"),
+        // Version 0.0.9 is in its header.
+        ("other-version", 0, " in 4 seeds"),
     ] {
         let ran = run(&folder("stored-results"), &format!("merge {}", stored.join(name).display()));
         assert!(ran.code == code && ran.out.contains(line), "{name}: {}{}", ran.out, ran.err);

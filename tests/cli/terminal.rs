@@ -107,7 +107,7 @@ fn sleep(milliseconds: u64) {
 }
 
 /// Waits for a condition while a process runs. The limit of ten minutes only guards against a hang.
-fn wait_until(child: &mut Child, condition: impl Fn() -> bool) {
+pub fn wait_until(child: &mut Child, condition: impl Fn() -> bool) {
     for _ in 0..60_000 {
         if condition() {
             return;
@@ -133,7 +133,7 @@ fn status(process: &Path) -> Vec<String> {
 
 /// Waits until a command has computed for 300 ms. Most commands print nothing between their start and their report,
 /// but the start takes less than a tenth of that time.
-fn wait_for_work(child: &mut Child) {
+pub fn wait_for_work(child: &mut Child) {
     let hundredths = |field: &String| field.parse::<u64>().unwrap();
     wait_for_process(child, |process| status(process)[11..13].iter().map(hundredths).sum::<u64>() >= 30);
 }
@@ -147,7 +147,7 @@ fn wait_until_blocked(child: &mut Child) {
     });
 }
 
-fn signal_and_wait(child: Child, names: &[&str]) -> Ran {
+pub fn signal_and_wait(child: Child, names: &[&str]) -> Ran {
     signal(&child, names);
     child.wait_with_output().unwrap().into()
 }

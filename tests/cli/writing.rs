@@ -113,7 +113,7 @@ fn a_file_is_replaced_whole_and_keeps_its_permissions() {
     let path = root.join("deep/er/found.json");
     assert_eq!(explore(&path).code, 0);
     let first = fs::read_to_string(&path).unwrap();
-    fs::write(&path, "x".repeat(1 << 20)).unwrap();
+    fs::write(&path, first.clone() + &" ".repeat(1 << 20)).unwrap();
     fs::set_permissions(&path, fs::Permissions::from_mode(0o604)).unwrap();
     assert_eq!(explore(&path).code, 0);
     assert_eq!(fs::read_to_string(&path).unwrap(), first);
@@ -198,11 +198,11 @@ fn results_need_a_name() {
 #[test]
 fn a_chart_forgets_its_samples_only_when_its_files_are_there() {
     let out = folder("kept");
-    fs::create_dir(out.join("keys-moved.svg")).unwrap();
-    refused(&chart(&out), &out.join("keys-moved.svg"), "it is a directory");
+    symlink("/dev/full", out.join("keys-moved.svg")).unwrap();
+    refused(&chart(&out), &out.join("keys-moved.svg"), "No space left");
     let kept = fs::read_to_string(out.join(".keys-moved.partial")).unwrap();
     assert!(kept.lines().count() > 10, "{kept}");
-    fs::remove_dir(out.join("keys-moved.svg")).unwrap();
+    fs::remove_file(out.join("keys-moved.svg")).unwrap();
     // To prove this, save a sample that no run can produce. It must appear in the numbers of the chart.
     let program = Identity::of(fs::File::open(env!("CARGO_BIN_EXE_splitbrain")).unwrap()).unwrap();
     let seeds = Some("0..2".parse().unwrap());
@@ -221,16 +221,18 @@ fn a_chart_forgets_its_samples_only_when_its_files_are_there() {
 #[test]
 fn a_failure_leaves_no_mixture_of_old_and_new_files() {
     let root = folder("mixture");
-    fs::create_dir(root.join("keys-moved.csv")).unwrap();
-    fs::write(root.join("keys-moved.svg"), "old").unwrap();
-    refused(&chart(&root), &root.join("keys-moved.csv"), "it is a directory");
-    assert_eq!(fs::read_to_string(root.join("keys-moved.svg")).unwrap(), "old");
+    // An empty file may be replaced, and a full device fails only after the work.
+    symlink("/dev/full", root.join("keys-moved.csv")).unwrap();
+    fs::write(root.join("keys-moved.svg"), "").unwrap();
+    refused(&chart(&root), &root.join("keys-moved.csv"), "No space left");
+    assert_eq!(fs::read_to_string(root.join("keys-moved.svg")).unwrap(), "");
     assert_eq!(names(&root), [".keys-moved.partial", "keys-moved.csv", "keys-moved.svg"]);
     let inside = root.join("raft/happy-path/1");
-    fs::create_dir_all(inside.join("schedule.json")).unwrap();
-    fs::write(inside.join("verdict.json"), "old").unwrap();
-    refused(&run(&root), &inside.join("schedule.json"), "it is a directory");
-    assert_eq!(fs::read_to_string(inside.join("verdict.json")).unwrap(), "old");
+    fs::create_dir_all(&inside).unwrap();
+    symlink("/dev/full", inside.join("schedule.json")).unwrap();
+    fs::write(inside.join("verdict.json"), "").unwrap();
+    refused(&run(&root), &inside.join("schedule.json"), "No space left");
+    assert_eq!(fs::read_to_string(inside.join("verdict.json")).unwrap(), "");
     assert_eq!(names(&inside), ["schedule.json", "verdict.json"]);
 }
 

@@ -12,8 +12,8 @@ use crate::shared::campaign::Invocation;
 use crate::shared::catalog::Catalog;
 use crate::shared::doing::take_command;
 use crate::shared::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
-use crate::shared::write::{NewFile, write_files};
-use crate::shared::{provenance, signals, travel};
+use crate::shared::write::{Kind, claim, write_template};
+use crate::shared::{memory, provenance, signals, travel};
 use clap::FromArgMatches;
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
@@ -32,6 +32,7 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         Ok(matches) => matches,
         Err(code) => return ExitCode::from(code),
     };
+    memory::limit_process();
     if let Some(next) = bundle.run_extension(&matches) {
         return continue_with(entries, bundle, next).unwrap_or_else(|failure| ExitCode::from(failed(&failure)));
     }
@@ -78,7 +79,7 @@ fn continue_with(entries: &[Entry], bundle: &Bundle, next: Next) -> Result<ExitC
         Next::Forward => maelstrom::forward().map(ExitCode::from),
         Next::Run { args, file } => {
             if let Some((path, text)) = file {
-                write_files(&[NewFile::data(path, &text)])?;
+                write_template(&path, &text)?;
             }
             Ok(main_with_bundle(entries, bundle, args))
         }
@@ -88,6 +89,14 @@ fn continue_with(entries: &[Entry], bundle: &Bundle, next: Next) -> Result<ExitC
 /// Does what `new` does with a scenario: prints it, or writes it to a file that does not exist yet.
 pub fn write_scenario(entries: &[Entry], text: &str, out: Option<&Path>) -> ExitCode {
     ExitCode::from(new::write(entries, text, out).unwrap_or_else(|failure| failed(&failure)))
+}
+
+/// Checks that an extension may create a folder for its output.
+///
+/// # Errors
+/// If the path has anything but an empty folder, or cannot be written.
+pub fn claim_new_folder(path: &Path) -> Result<(), String> {
+    claim(path, Kind::NewFolder).map(drop).map_err(|why| why.to_string())
 }
 
 /// Returns whether an arithmetic overflow panics in this build. A user's crate has its own release profile, which may

@@ -9,4 +9,4 @@ mod dispatch;
 mod shared;
 
 pub use bundle::{Bundle, Extension, Next};
-pub use dispatch::{main_with_bundle, write_scenario};
+pub use dispatch::{claim_new_folder, main_with_bundle, write_scenario};

@@ -5,6 +5,8 @@ pub(crate) mod article;
 pub(crate) mod baseline;
 pub(crate) mod campaign;
 pub(crate) mod catalog;
+#[cfg(feature = "charts")]
+pub(crate) mod chart_files;
 pub(crate) mod claim_file;
 pub(crate) mod compare;
 pub(crate) mod control;
@@ -16,6 +18,7 @@ pub(crate) mod failures;
 pub(crate) mod files;
 pub(crate) mod host;
 pub(crate) mod link;
+pub(crate) mod memory;
 pub(crate) mod open;
 pub(crate) mod output;
 pub(crate) mod progress;

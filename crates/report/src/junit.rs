@@ -5,13 +5,22 @@ use splitbrain_scenario::VerdictKind;
 use splitbrain_search::sweep::SweepReport;
 use std::fmt::Write;
 
-/// Formats one test case for each sweep.
-pub fn text(sweeps: &[(String, SweepReport)]) -> String {
-    let failed = sweeps.iter().filter(|(_, report)| report.verdict != VerdictKind::Pass).count();
+/// Formats one test case for each sweep. One that has not ended has no report, and counts as an error.
+pub fn text(sweeps: &[(String, Option<SweepReport>)]) -> String {
+    let reports = || sweeps.iter().filter_map(|(_, report)| report.as_ref());
+    let failed = reports().filter(|report| report.verdict != VerdictKind::Pass).count();
+    let unfinished = sweeps.len() - reports().count();
+    let errors = if unfinished > 0 { format!(" errors=\"{unfinished}\"") } else { String::new() };
+
     let mut text = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned();
-    let _ = writeln!(text, "<testsuite name=\"splitbrain\" tests=\"{}\" failures=\"{failed}\">", sweeps.len());
+    let _ = writeln!(text, "<testsuite name=\"splitbrain\" tests=\"{}\" failures=\"{failed}\"{errors}>", sweeps.len());
     for (id, report) in sweeps {
         let _ = write!(text, "  <testcase classname=\"splitbrain\" name=\"{}\"", escaped(id));
+        let Some(report) = report else {
+            text.push_str(">\n    <error message=\"the sweep has ended before this scenario had a result\"/>\n");
+            text.push_str("  </testcase>\n");
+            continue;
+        };
         if report.verdict == VerdictKind::Pass {
             text.push_str("/>\n");
             continue;

@@ -116,9 +116,7 @@ struct Hunt<'a> {
 /// Returns the exit code.
 pub(super) fn run(options: &Options, program: Exec) -> Result<u8, String> {
     let HuntOptions { setup, check, out, .. } = &options.hunt;
-    if let Some(folder) = out.as_ref().filter(|folder| folder.symlink_metadata().is_ok()) {
-        return Err(format!("--out: {} exists already, expected a new folder", folder.display()));
-    }
+    out.as_deref().map(splitbrain_cli::claim_new_folder).transpose()?;
 
     let shell = |line: &String| options.exec("sh", &["-c".into(), line.into()]);
     let mut check = shell(check.as_ref().expect("--hunt requires it"))?.with_other_process_ids();

@@ -79,7 +79,7 @@ fn every_command_finds_it() {
 #[test]
 fn the_generic_invariants_of_a_search_are_those_of_seeded_runs() {
     let timed = scenario("generic", TIMED);
-    let played = scenario("generic-played", "");
+    let played = crate::folder("generic-played").join("played.json").display().to_string();
     for check in GENERIC.iter().map(|invariant| invariant.name) {
         let report = |args: &[&str]| -> Value {
             let out = if check == "durable-before-send" { crate::splitbrain(args).out } else { misbehaving(args).out };

@@ -115,7 +115,8 @@ pub mod junit {
 
     /// Formats one test case for each sweep.
     pub fn text(sweeps: &[(String, SweepReport)]) -> String {
-        inner::junit::text(&named_sweeps(sweeps))
+        let finished = named_sweeps(sweeps).into_iter().map(|(name, report)| (name, Some(report)));
+        inner::junit::text(&Vec::from_iter(finished))
     }
 }
 

@@ -67,6 +67,11 @@ pub(crate) struct Spread {
 impl Spread {
     /// All options of this group. Each takes a value.
     pub const OPTIONS: &[&str] = &["--results", "--shard", "--on", "--emit", "--shards", "--sbatch", "--image"];
+
+    /// Returns whether this command writes its reports on this machine, as opposed to a later merge anywhere.
+    pub fn reports_here(&self) -> bool {
+        self.shard.is_none() && self.emit.is_none()
+    }
 }
 
 #[derive(Debug, Args)]

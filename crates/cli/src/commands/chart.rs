@@ -3,12 +3,14 @@
 use crate::args::ChartArgs;
 use crate::shared::campaign::{self, Invocation, Session};
 use crate::shared::catalog::Catalog;
+use crate::shared::chart_files::write_run;
 use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::threads;
-use crate::shared::write::{NewFile, make_folder, write_files, write_new};
+use crate::shared::write::{Destination, write_files};
 use input::{Input, inputs};
+use outputs::Outputs;
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
     ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Target, Unmeasured, controls,
@@ -23,12 +25,12 @@ use std::path::{Path, PathBuf};
 
 mod input;
 mod options;
+mod outputs;
 mod recorded;
 mod runs;
 
 pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
-    let folder =
-        args.out.clone().unwrap_or_else(|| PathBuf::from(if args.all { "output/gallery" } else { "output/charts" }));
+    let folder = folder_of(args);
     // Read all experiments before the first measurement. Otherwise an error in the last one could appear only after an
     // hour.
     let inputs = inputs(catalog, args)?;
@@ -37,6 +39,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, q
         let origin = &input.experiment.origin;
         return Err(Failure::Bad(format!("--check: {origin} has no target: expected one such as `--at-least 99%`")));
     }
+    let outputs = if args.spread.reports_here() { Some(Outputs::claim(&inputs, args, &folder)?) } else { None };
     let points = inputs.iter().flat_map(|input| &input.experiment.points);
     points
         .filter(|point| point.x == 0 && catalog.stored.is_empty())
@@ -55,34 +58,36 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, q
         return session.report_missing(None);
     }
 
-    // Create the folder first, because a measurement is useless if its chart cannot be written.
-    make_folder(&folder)?;
-    if let Some(path) = &args.save {
-        save(path, &inputs[0].text)?;
+    let outputs = outputs.expect("only a shard and a job file have no report");
+    if let Some(file) = &outputs.saved {
+        write_files(&[file.data(&inputs[0].text)])?;
     }
-    if let Some(folder) = &args.runs {
-        runs::write(&inputs[0].experiment, folder)?;
+    if let Some(runs) = &outputs.runs {
+        runs.write()?;
     }
-    draw_all(&inputs, (args, &folder), &mut session, quiet)
+    draw_all(&inputs, (args, &outputs), &mut session, quiet)
+}
+
+fn folder_of(args: &ChartArgs) -> PathBuf {
+    args.out.clone().unwrap_or_else(|| PathBuf::from(if args.all { "output/gallery" } else { "output/charts" }))
 }
 
 /// Measures and draws each experiment. Returns the exit code.
 fn draw_all(
     inputs: &[Input],
-    (args, folder): (&ChartArgs, &Path),
+    (args, outputs): (&ChartArgs, &Outputs),
     session: &mut Session,
     quiet: bool,
 ) -> Result<u8, Failure> {
     let (jobs, style) = (threads(args.jobs), Style { scale: args.scale, dark: args.dark });
     let (mut verdicts, mut missing, mut gallery) = (Vec::new(), Vec::new(), Gallery::default());
-    for (place, input) in inputs.iter().enumerate() {
+    for (place, (input, chart)) in inputs.iter().zip(&outputs.charts).enumerate() {
         let Input { experiment, stem, command, .. } = input;
         let (mut kept, mut failed) = (Checkpoint::disabled(), None);
         let measured = if session.has_folder() {
             recorded::measure(&inputs[..=place], &mut session.journal, (jobs, quiet), &mut failed)
         } else {
-            let file = folder.join(format!(".{stem}.partial"));
-            kept = Checkpoint::in_file(&file, Identity::of_this_program()).map_err(Failure::Bad)?;
+            kept = Checkpoint::in_file(chart.checkpoint.path(), Identity::of_this_program()).map_err(Failure::Bad)?;
             measure_here(experiment, &mut kept, (jobs, quiet), &mut failed)
         };
         session.sync()?;
@@ -99,13 +104,13 @@ fn draw_all(
             Err(stop @ (Unmeasured::Wrong(_) | Unmeasured::Undecided(_))) => {
                 let (verdict, why) = stop.of_run().expect("a run has stopped the chart");
                 say(&format!("error: {}: {why}", experiment.origin));
-                write_failed_run(failed, &folder.join(format!("{stem}.failed.json")))?;
+                write_failed_run(failed, &chart.failed)?;
                 verdicts.push(verdict);
                 missing.push(stem.as_str());
                 continue;
             }
         };
-        let mut written = write(input, folder, &found.files)?;
+        let mut written = chart.files.write(&found.files)?;
         written.extend(args.save.clone());
         // Delete the saved samples only now. If the disk is full, they are still there for the next attempt.
         kept.done();
@@ -131,16 +136,17 @@ fn draw_all(
     if !missing.is_empty() {
         say(&format!("not drawn: {}", missing.join(", ")));
     }
-    if args.html {
-        write_page(&gallery, folder, args.json)?;
+    if let Some(page) = &outputs.page {
+        write_page(&gallery, page, args.json)?;
     }
     Ok(verdicts.into_iter().max_by_key(|kind| kind.badness()).map_or(0, VerdictKind::exit_code))
 }
 
 /// Writes the scenario of the run that has stopped a chart, and prints the command that repeats it.
-fn write_failed_run(failed: Option<(String, u64)>, path: &Path) -> Result<(), Failure> {
+fn write_failed_run(failed: Option<(String, u64)>, file: &Destination) -> Result<(), Failure> {
     let Some((scenario, seed)) = failed else { return Ok(()) };
-    write_files(&[NewFile::text(path.to_owned(), &scenario)])?;
+    write_run(file, serde_json::from_str(&scenario).expect("the scenario of a point is JSON"))?;
+    let path = file.path();
     say(&format!("repeat: {} run {} --seed {seed}", program(), quoted_path(&path.to_string_lossy())));
     Ok(())
 }
@@ -155,13 +161,23 @@ fn failures(results: &Results) -> Vec<VerdictKind> {
     laws.chain(results.controls.iter().filter(|control| !control.changed).map(|_| VerdictKind::Unmet)).collect()
 }
 
-/// Writes an experiment to a new file. The same command may run again, but the user's edits must not be lost.
-fn save(path: &Path, text: &str) -> Result<(), Failure> {
-    let is_same = path.is_file() && std::fs::read(path).is_ok_and(|found| found == text.as_bytes());
-    if is_same { Ok(()) } else { write_new(path, text) }
+/// Returns the arguments that draw one experiment into a folder, in the default style.
+fn plain_args(experiment: &Path, folder: &Path) -> ChartArgs {
+    ChartArgs {
+        experiments: vec![experiment.to_owned()],
+        out: Some(folder.to_owned()),
+        scale: ChartArgs::DEFAULT_SCALE,
+        ..ChartArgs::default()
+    }
 }
 
-/// Measures one experiment and writes its chart to a folder, in the default style.
+/// Checks that [`draw`] may write its files.
+pub(crate) fn claim_files(catalog: &Catalog, experiment: &Path, folder: &Path) -> Result<(), Failure> {
+    let args = plain_args(experiment, folder);
+    Outputs::claim(&inputs(catalog, &args)?, &args, folder).map(drop)
+}
+
+/// Measures one experiment and writes its chart to a folder.
 pub(crate) fn draw(
     catalog: &Catalog,
     experiment: &Path,
@@ -169,20 +185,12 @@ pub(crate) fn draw(
     jobs: Option<u32>,
     quiet: bool,
 ) -> Result<(), Failure> {
-    let args = ChartArgs {
-        jobs,
-        experiments: vec![experiment.to_owned()],
-        out: Some(folder.to_owned()),
-        scale: ChartArgs::DEFAULT_SCALE,
-        ..ChartArgs::default()
-    };
-    run(catalog, &args, Invocation::Typed(&[]), quiet).map(drop)
+    run(catalog, &ChartArgs { jobs, ..plain_args(experiment, folder) }, Invocation::Typed(&[]), quiet).map(drop)
 }
 
-fn write_page(gallery: &Gallery, folder: &Path, silent: bool) -> Result<(), Failure> {
-    let page = folder.join("index.html");
-    write_files(&[NewFile::text(page.clone(), &gallery.html())])?;
-    if silent { Ok(()) } else { print(&format!("\nwritten    {}\n", page.display())) }
+fn write_page(gallery: &Gallery, page: &Destination, silent: bool) -> Result<(), Failure> {
+    write_files(&[page.text(&gallery.html())])?;
+    if silent { Ok(()) } else { print(&format!("\nwritten    {}\n", page.path().display())) }
 }
 
 /// Returns the command that draws an experiment file.
@@ -271,12 +279,4 @@ fn one(
     }
     let files = of_results(experiment, &measured, &drawn(experiment, &measured), &results, style);
     Ok(Found { files: files.map_err(Unmeasured::Failed)?, results })
-}
-
-fn write(input: &Input, folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {
-    let path = |extension: &str| folder.join(format!("{}.{extension}", input.stem));
-    let parts = [(path("svg"), files.svg.as_bytes()), (path("png"), &files.png), (path("csv"), files.csv.as_bytes())];
-
-    write_files(&parts.iter().map(|(path, bytes)| NewFile::bytes(path.clone(), bytes)).collect::<Vec<_>>())?;
-    Ok(parts.into_iter().map(|(path, _)| path).collect())
 }

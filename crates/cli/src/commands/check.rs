@@ -4,7 +4,7 @@ use crate::args::{CheckArgs, Converted};
 use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, unless_interrupted};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Destination, Format, claim, protect, write_files};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::check::Checked;
@@ -27,13 +27,19 @@ pub(crate) fn run(args: &CheckArgs, quiet: bool) -> Result<u8, Failure> {
     if let Some((option, _)) = single.iter().find(|(_, is_given)| *is_given && files.len() > 1) {
         return Err(Failure::Bad(format!("{option} shows one history, so name only one file")));
     }
+    files.iter().for_each(|file| protect(file));
+    let outputs = Outputs {
+        page: args.html.as_ref().map(|path| claim(path, Format::Page)).transpose()?,
+        graph: args.dot.as_ref().map(|path| claim(path, Format::Graph)).transpose()?,
+    };
 
     let mut worst = VerdictKind::Pass;
     let mut all = Vec::new();
     let mut code = None;
     for path in &files {
         let (file, options) = (path.clone(), CheckArgs { files: Vec::new(), ..args.clone() });
-        let Some(result) = unless_interrupted(move || one(&file, &options, quiet)) else {
+        let outputs = outputs.clone();
+        let Some(result) = unless_interrupted(move || one(&file, &options, &outputs, quiet)) else {
             // The results of earlier files remain valid.
             say(&format!("interrupted: {} is undecided", path.display()));
             code = Some(EXIT_CODE);
@@ -49,8 +55,15 @@ pub(crate) fn run(args: &CheckArgs, quiet: bool) -> Result<u8, Failure> {
     Ok(code.unwrap_or(worst.exit_code()))
 }
 
+/// The files about a history that the user has asked for.
+#[derive(Clone)]
+struct Outputs {
+    page: Option<Destination>,
+    graph: Option<Destination>,
+}
+
 /// Checks one history and writes its files. Returns `None` after converting it instead.
-fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Failure> {
+fn one(path: &Path, args: &CheckArgs, outputs: &Outputs, quiet: bool) -> Result<Option<Checked>, Failure> {
     let mut progress = Progress::new(quiet);
     let options = args.options();
     let file = HistoryFile::read(path, &options, &mut |state| progress.say(state));
@@ -68,11 +81,11 @@ fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Fa
     progress.clear();
     let checked = checked.map_err(Failure::Bad)?;
 
-    if let (Some(path), Some(graph)) = (&args.dot, &checked.graph) {
-        write_files(&[NewFile::text(path.clone(), graph)])?;
+    if let (Some(file), Some(graph)) = (&outputs.graph, &checked.graph) {
+        write_files(&[file.text(graph)])?;
     }
-    if let (Some(path), Some(page)) = (&args.html, &checked.page) {
-        write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
+    if let (Some(file), Some(page)) = (&outputs.page, &checked.page) {
+        write_files(&[file.bytes(page.as_bytes())])?;
     }
     Ok(Some(checked.report))
 }

@@ -7,7 +7,7 @@ use crate::shared::open::{Opened, open};
 use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::write::make_folder;
+use crate::shared::write::{self, Format, Kind};
 use crate::shared::{claim_file, read};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
@@ -28,6 +28,9 @@ type Known = BTreeMap<String, Result<Vec<Finding>, Unmeasured>>;
 pub(crate) fn run(catalog: &Catalog, args: &ClaimsArgs, quiet: bool) -> Result<u8, Failure> {
     let paths = chosen(catalog, args.claim.as_deref())?;
     let claims = paths.iter().map(|path| claim_file::read(catalog, path)).collect::<Result<Vec<_>, _>>()?;
+    if args.claim.is_some() && !args.json {
+        check_picture(catalog, &claims[0], stem(&paths[0]), &args.out)?;
+    }
     let listening = listen();
     let (mut known, mut confirmed) = (Known::new(), Vec::new());
     // With 0 workers, a pool has one per core.
@@ -133,12 +136,20 @@ fn test(
     })
 }
 
+/// Checks that [`picture`] may write its files.
+fn check_picture(catalog: &Catalog, claim: &Claim, name: &str, out: &Path) -> Result<(), Failure> {
+    let Some((_, evidence)) = claim.evidence().next() else { return Ok(()) };
+    write::claim(out, Kind::Folder)?;
+    match evidence {
+        Evidence::Scenario(_) => write::claim(out.join(format!("{name}.html")), Format::Page).map(drop),
+        Evidence::Experiment { file, .. } => chart::claim_files(catalog, file, out),
+    }
+}
+
 /// Draws the first piece of evidence: the chart of an experiment, or the web page of a run.
 fn picture(catalog: &Catalog, claim: &Claim, name: &str, args: &ClaimsArgs, quiet: bool) -> Result<(), Failure> {
     let Some((_, evidence)) = claim.evidence().next() else { return Ok(()) };
     let out = &args.out;
-    make_folder(out)?;
-
     match evidence {
         Evidence::Scenario(file) => view::draw(catalog, file, &out.join(format!("{name}.html"))),
         Evidence::Experiment { file, .. } => chart::draw(catalog, file, out, args.jobs, quiet),

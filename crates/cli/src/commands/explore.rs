@@ -2,27 +2,28 @@
 
 use crate::args::ExploreArgs;
 use crate::shared::catalog::Catalog;
+use crate::shared::memory::half_of_free;
 use crate::shared::output::{Failure, print, print_json, say, warn_once};
 use crate::shared::progress::Progress;
 use crate::shared::provenance::stamped;
 use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::smallest::claim_out;
 use crate::shared::workers::threads;
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::write_files;
 use crate::shared::{read, set_aside};
 use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::units::Size;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::explored::{counterexample, json_with, text_with};
 use splitbrain_report::scenario;
 use splitbrain_scenario::VerdictKind::Unmet;
 use splitbrain_search::explore::{Ended, Exploration, Explored, Limits, Options};
-use sysinfo::{MemoryRefreshKind, System};
 
 pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<u8, Failure> {
     let overrides: Vec<String> = args.planted.as_override().into_iter().chain(args.set.iter().cloned()).collect();
     let scenario = read::scenario_of_size(catalog, &args.scenario, &overrides, |entry| entry.explored_size)?;
     let entry = find(catalog.entries, &scenario)?;
     let (limits, options) = (limits(args), options(args));
+    let out = claim_out(args.out.as_deref())?;
 
     let listening = listen();
     let mut progress = Progress::new(quiet);
@@ -62,10 +63,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     if explored.findings.reads_clock {
         say("note: a node reads its clock, which stands still in this search although timers fire: use `hunt`");
     }
-    if let Some(path) = &args.out {
+    if let Some(file) = &out {
         match counterexample(&scenario, &explored.exploration) {
-            Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&stamped(found)))])?,
-            None => say(&format!("{} was not written, because there is no violation to replay", path.display())),
+            Some(found) => write_files(&[file.data(&scenario::text(&stamped(found)))])?,
+            None => say(&format!("{} was not written, because there is no violation to replay", file.path().display())),
         }
     }
     if !args.json {
@@ -165,26 +166,4 @@ fn vacuous(exploration: &Exploration, timers: Option<u32>, limits: &Limits) -> S
     let expected =
         exploration.expects.as_ref().map_or(String::new(), |name| format!("; a violation of {name} is expected"));
     format!("vacuous: nothing happened after the start: {advice}{expected}")
-}
-
-/// Returns half of the free memory of the machine, or of the container if that has less. Returns 1 GB if the system
-/// does not report it. The result is in whole megabytes.
-fn half_of_free() -> Size {
-    const MEGABYTE: u64 = 1_000_000;
-    const UNKNOWN: u64 = 2_000 * MEGABYTE;
-    let available = System::new().ok().and_then(|mut system| {
-        system.refresh_memory_specifics(MemoryRefreshKind::nothing().with_ram());
-        let free = Some(system.available_memory()).filter(|free| *free > 0)?;
-        Some(system.cgroup_limits().map_or(free, |limits| free.min(limits.free_memory.max(MEGABYTE))))
-    });
-    let free = available.unwrap_or(UNKNOWN);
-    let free = address_space().map_or(free, |space| free.min(space));
-    Size((free / 2 / MEGABYTE).max(1) * MEGABYTE)
-}
-
-/// Returns the limit for the address space of this process (`ulimit -v`), if there is one and the system reports it.
-fn address_space() -> Option<u64> {
-    let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
-    let line = limits.lines().find_map(|line| line.strip_prefix("Max address space"))?;
-    line.split_whitespace().next()?.parse().ok()
 }

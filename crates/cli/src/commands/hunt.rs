@@ -13,8 +13,9 @@ use crate::shared::open::{Opened, candidates};
 use crate::shared::output::{Failure, print, print_json, print_report, say, warn_once};
 use crate::shared::progress::{Progress, deadline};
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{as_json, show, write};
+use crate::shared::smallest::{as_json, claim_out, show, write};
 use crate::shared::workers::{Workers, workers};
+use crate::shared::write::{Destination, Kind, claim};
 use budget::{Budget, watch};
 use coverage::CoverageFile;
 use known::Known;
@@ -41,6 +42,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     warn_of_idle_options(args, scenario, servers.is_some());
 
     let coverage = args.coverage.as_ref().map(|folder| CoverageFile::read(folder, &opened)).transpose()?;
+    let out = if args.spread.reports_here() { claim_outputs(args)? } else { None };
     let earlier = coverage.as_ref().map(|file| &file.earlier);
     let budget @ Budget { seeds, time } = Budget::of(args, &opened, earlier.map_or(0, Covered::next_seed), invocation);
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
@@ -67,7 +69,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
             let mut show = watch(&opened, &kinds, journal.count(seeds), budget, quiet);
             search.run(seeds, journal, &mut |hunt| {
                 if !is_shard {
-                    known.record(hunt);
+                    known.record(hunt, &opened);
                 }
                 show(hunt);
             })
@@ -91,7 +93,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let may_resume = session.has_folder() && hunted.is_interrupted;
     let stored = coverage.as_ref().filter(|_| !may_resume).map_or(Ok(()), |file| file.add(&mut hunted, seeds));
     hunted.filed = known.settle(&hunted, &opened, Searcher { pool: &pool, quiet });
-    report((&opened, &search), (&hunted, &command), args, &pool, quiet)?;
+    report((&opened, &search), (&hunted, &command), (args, out.as_ref()), &pool, quiet)?;
     known.check().and(stored)?;
 
     if interrupt::is_set() {
@@ -100,6 +102,14 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
         return Ok(EXIT_CODE);
     }
     Ok(text::verdict(scenario, &hunted).exit_code())
+}
+
+/// Returns the file for the shrunk failure, if the user has named one.
+fn claim_outputs(args: &HuntArgs) -> Result<Option<Destination>, Failure> {
+    for folder in args.failures.iter().chain(&args.coverage) {
+        claim(folder, Kind::Folder)?;
+    }
+    claim_out(args.out.as_deref())
 }
 
 /// Another shard may find the expected violation, or make a bug act.
@@ -209,7 +219,7 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
 fn report(
     (opened, search): (&Opened, &Search),
     (hunted, command): (&Hunt, &str),
-    args: &HuntArgs,
+    (args, out): (&HuntArgs, Option<&Destination>),
     pool: &Workers,
     quiet: bool,
 ) -> Result<(), Failure> {
@@ -229,14 +239,16 @@ fn report(
     let is_told_once = |found: &Found| hunted.found.len() == 1 && !found.drawn.kind().shrinks_by_time;
     let begins_with_hunt = args.verbose || !found.is_some_and(is_told_once);
     let mut files = text::files(hunted);
+    let print_hunt = |files: &mut Vec<String>, shrunk: Option<usize>| {
+        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), (args.all, args.verbose), shrunk))?;
+        let repeat =
+            (args.verbose || hunted.found.is_empty()).then(|| ["".to_owned(), format!("repeat     {command}")]);
+        print(&joined(files.drain(..).chain(repeat.into_iter().flatten())))
+    };
     if args.json {
         files.drain(..).for_each(|line| say(&line));
     } else if begins_with_hunt {
-        let (options, shrunk) = ((args.all, args.verbose), found.map(|_| first));
-        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), options, shrunk))?;
-        let repeat =
-            (args.verbose || hunted.found.is_empty()).then(|| ["".to_owned(), format!("repeat     {command}")]);
-        print(&joined(files.drain(..).chain(repeat.into_iter().flatten())))?;
+        print_hunt(&mut files, found.map(|_| first))?;
     }
 
     let mut written = Ok(());
@@ -246,16 +258,21 @@ fn report(
             let mut progress = Progress::new(quiet);
             Shrunk::of_hunt(entry, candidates, found, &mut |line| progress.say(line))
         });
-        let shrunk = shrunk.ok_or_else(|| Failure::Internal(format!("seed {} failed only once", found.seed)))?;
-        match &mut json {
-            Some(json) => {
+        match (shrunk, &mut json) {
+            (None, _) if !interrupt::is_set() => {
+                return Err(Failure::Internal(format!("seed {} failed only once", found.seed)));
+            }
+            // An interrupt has ended the run that was to be shrunk, but the hunt knows its failure.
+            (None, None) if !begins_with_hunt => print_hunt(&mut files, None)?,
+            (None, _) => {}
+            (Some(shrunk), Some(json)) => {
                 json["shrunk"] = as_json(drawn, &shrunk);
-                written = args.out.iter().try_for_each(|path| write(drawn, &shrunk, path));
+                written = out.into_iter().try_for_each(|file| write(drawn, &shrunk, file));
             }
-            None if begins_with_hunt => {
-                show(drawn, &shrunk, &format!("\n{}", shrunk.sequel(args.verbose)), args.out.as_deref())?
+            (Some(shrunk), None) if begins_with_hunt => {
+                show(drawn, &shrunk, &format!("\n{}", shrunk.sequel(args.verbose)), out)?
             }
-            None => show(drawn, &shrunk, &shrunk.text(false), args.out.as_deref())?,
+            (Some(shrunk), None) => show(drawn, &shrunk, &shrunk.text(false), out)?,
         }
         print(&joined(files))?;
     }

@@ -7,7 +7,7 @@ use crate::shared::catalog::Catalog;
 use crate::shared::open::{Opened, failing_seed, no_seed_for_a_schedule, open_without_start};
 use crate::shared::output::{Failure, plain, print, print_bytes, say, say_bytes};
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::write::{NewFile, outside, write_files};
+use crate::shared::write::{Destination, Format, Kind, claim, outside, write_files};
 use crate::shared::{host, read};
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::host::{HostRecord, Inputs};
@@ -29,20 +29,22 @@ const REPORT: &str = "inspection.txt";
 pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open_without_start(catalog, &args.run.scenario)?;
     check(&opened, args)?;
+    args.out.as_deref().map(claim_folder).transpose()?;
     let _listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
+    let usual = || Path::new("output").join(scenario.id.trim_start_matches('.')).join(seed.to_string()).join("inspect");
+    let folder = args.out.clone().unwrap_or_else(usual);
+    let summary = claim_folder(&folder)?;
 
     // Only the end of a run shows its violation, if that is in the history.
     let whole = matches!(args.at, None | Some(Stop::Violation)).then(|| ready.run(seed, false).summary);
     let (moment, guilty) = moment(args.at, whole.as_ref())?;
     let nodes = nodes(args, &*ready, guilty)?;
 
-    let usual = || Path::new("output").join(scenario.id.trim_start_matches('.')).join(seed.to_string()).join("inspect");
-    let folder = args.out.clone().unwrap_or_else(usual);
     let inspection = Rc::new(Inspection {
         moment,
-        folder: clear(&folder)?,
+        folder: clear(&folder, &summary)?,
         copies_code: !catalog.stored.is_empty(),
         command: (!args.command.is_empty()).then(|| errand(args)),
         nodes,
@@ -67,8 +69,12 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
     warnings.for_each(|warning| say(&format!("warning: {warning}")));
 
     let text = joined(report::lines(&inspection.nodes, &findings, whole.as_ref(), &folder));
-    let stacks = inspection.nodes.iter().map(|node| report::stacks(*node, &findings, &folder));
-    write_files(&Vec::from_iter(stacks.flatten().chain([NewFile::text(folder.join(REPORT), &text)])))?;
+    for node in &inspection.nodes {
+        if let Some(stacks) = report::stacks(*node, &findings) {
+            write_files(&[claim(folder.join(node.to_string()).join(report::STACKS), Kind::New)?.text(&stacks)])?;
+        }
+    }
+    write_files(&[summary.text(&text)])?;
 
     let Some(exit) = &findings.exit else { return print(&text).map(|()| 0) };
     if !quiet {
@@ -163,25 +169,52 @@ fn errand(args: &InspectArgs) -> Errand {
     }
 }
 
-/// Makes the folder empty, unless it has anything but an earlier inspection. Returns the path by which nodes reach it.
-fn clear(folder: &Path) -> Result<PathBuf, Failure> {
-    let (path, name) = (outside(folder), folder.display());
-    let entries = Vec::from_iter(path.read_dir().into_iter().flatten().flatten());
-    let is_own = |entry: &std::fs::DirEntry| {
-        entry.file_name().to_str().is_some_and(|name| name == REPORT || name.parse::<NodeId>().is_ok())
-    };
-    let is_inspection = path.join(REPORT).is_file() && entries.iter().all(is_own);
-    if !entries.is_empty() && !is_inspection {
+/// Claims a folder that is empty, or has nothing but an earlier inspection. Returns the file for the report.
+fn claim_folder(folder: &Path) -> Result<Destination, Failure> {
+    claim(folder, Kind::OwnFolder(REPORT, Format::Inspection))?;
+    if let Some(other) = foreign_entry(folder) {
         return Err(Failure::Bad(format!(
-            "{name} has other files than those of an inspection: choose another `--out`"
+            "{} has other files than an inspection, such as {}; choose another folder",
+            folder.display(),
+            other.display()
         )));
     }
+    claim(folder.join(REPORT), Format::Inspection)
+}
 
-    for entry in entries.iter().filter(|entry| entry.file_name() != REPORT) {
-        let removed = std::fs::remove_dir_all(entry.path());
-        removed.map_err(|error| Failure::Bad(format!("{name} cannot be replaced: {}", plain(&error))))?;
+/// Returns something that a user has put into the folder of an inspection, or into that of one of its nodes.
+fn foreign_entry(folder: &Path) -> Option<PathBuf> {
+    let names_in = |folder: &Path| {
+        let entries = outside(folder).read_dir().into_iter().flatten().flatten();
+        Vec::from_iter(entries.map(|entry| entry.file_name().to_string_lossy().into_owned()))
+    };
+    let is_core = |name: &str| name.starts_with("core.") && name.ends_with(|last: char| last.is_ascii_digit());
+    let is_of_node =
+        |name: &String| ["files", "disk", "root", report::STACKS].contains(&name.as_str()) || is_core(name);
+
+    for name in names_in(folder).into_iter().filter(|name| name != REPORT) {
+        let path = folder.join(&name);
+        if name.parse::<NodeId>().is_err() || !outside(&path).is_dir() {
+            return Some(path);
+        }
+        if let Some(other) = names_in(&path).into_iter().find(|name| !is_of_node(name)) {
+            return Some(path.join(other));
+        }
     }
-    write_files(&[NewFile::text(folder.join(REPORT), "")]).map(|()| path)
+    None
+}
+
+/// Removes an earlier inspection, and marks the folder as that of a new one. Returns the path by which nodes reach it.
+fn clear(folder: &Path, summary: &Destination) -> Result<PathBuf, Failure> {
+    // The user may have added a file while the run was searched.
+    claim_folder(folder)?;
+
+    let path = outside(folder);
+    for entry in path.read_dir().into_iter().flatten().flatten().filter(|entry| entry.file_name() != REPORT) {
+        let removed = std::fs::remove_dir_all(entry.path());
+        removed.map_err(|error| Failure::Bad(format!("{} cannot be replaced: {}", folder.display(), plain(&error))))?;
+    }
+    write_files(&[summary.text("")]).map(|()| path)
 }
 
 fn check_findings(findings: &Findings, moment: Breakpoint, summary: &Summary) -> Result<(), Failure> {

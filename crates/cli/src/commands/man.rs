@@ -1,7 +1,7 @@
 //! `man`: writes a man page for the program, and one for each command.
 
 use crate::shared::output::{Failure, print};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Format, Kind, claim, write_files};
 use clap_mangen::Man;
 use splitbrain_core::spec::escape::joined;
 use std::path::Path;
@@ -13,14 +13,16 @@ pub(crate) fn run(program: clap::Command, folder: &Path) -> Result<u8, Failure> 
 
     let source = format!("splitbrain {}", program.get_version().unwrap_or_default());
     let commands = program.get_subcommands().filter(|command| !command.is_hide_set());
-    let mut files = Vec::new();
+    claim(folder, Kind::Folder)?;
+    let mut pages = Vec::new();
     for command in [&program].into_iter().chain(commands) {
         let page = Man::new(command.clone()).source(&source);
         let mut roff = Vec::new();
         page.render(&mut roff).expect("a vector accepts every write");
-        files.push(NewFile::bytes(folder.join(page.get_filename()), &roff));
+        pages.push((claim(folder.join(page.get_filename()), Format::ManPage)?, roff));
     }
 
+    let files = Vec::from_iter(pages.iter().map(|(file, roff)| file.bytes(roff)));
     write_files(&files)?;
     print(&joined([format!("{} pages written to {}", files.len(), folder.display())]))?;
     Ok(0)

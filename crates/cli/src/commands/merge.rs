@@ -7,7 +7,6 @@ use crate::shared::catalog::Catalog;
 use crate::shared::output::{Failure, say};
 use crate::shared::read;
 use clap::{FromArgMatches, ValueEnum};
-use splitbrain_report::json::ENGINE;
 use splitbrain_results::{Campaign, Folder};
 use std::path::Path;
 
@@ -17,13 +16,6 @@ pub(crate) fn run(catalog: &Catalog, args: &MergeArgs, quiet: bool) -> Result<u8
         Failure::Bad(format!("{name} has no results: expected the folder of `--results`, or DIR/* for its subfolders"))
     })?;
     let campaign = &folder.campaign;
-    if campaign.engine != ENGINE {
-        let found = &campaign.engine;
-        return Err(Failure::Bad(format!(
-            "{name} has results of another version: found `{found}`, expected `{ENGINE}`; merge them with that version"
-        )));
-    }
-
     note_differences(&folder);
     crate::shared::provenance::set_command(&campaign.command);
 

@@ -5,35 +5,35 @@ mod input;
 use crate::args::NinesArgs;
 use crate::args::nines::MethodName;
 use crate::shared::catalog::Catalog;
+use crate::shared::chart_files::{ChartFiles, write_run};
 use crate::shared::output::{Failure, print, print_json, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::workers;
-use crate::shared::write::{NewFile, make_folder, write_files};
+use crate::shared::write::{Format, Kind, claim};
 use splitbrain_nines::{Cluster, Interval, Method, Nines, Options, Stop, measure};
 use splitbrain_report::chart::{Style, of_layouts};
 use splitbrain_report::nines::{Layout, downtime, file_name, json, text};
 use splitbrain_report::table::count;
 use splitbrain_results::shell::{program, quoted, quoted_path};
 use splitbrain_scenario::{ScenarioFile, VerdictKind};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 const PRECISION: f64 = 0.1;
 const STEPS_MAX: u64 = 100_000_000;
 
 pub(crate) fn run(catalog: &Catalog, args: &NinesArgs, quiet: bool) -> Result<u8, Failure> {
     let clusters = input::clusters(catalog, args)?;
-    make_folder(&args.out)?;
+    claim(&args.out, Kind::Folder)?;
+    let chart = ChartFiles::claim(&args.out, "nines")?;
+    let folders = claim_folders(clusters.iter().map(|(name, _)| name.as_str()), &args.out)?;
     let pool = workers(args.jobs)?;
 
     let _listening = listen();
     let mut layouts: Vec<Layout> = Vec::new();
-    for (name, cluster) in clusters {
-        let mut folder = args.out.join(file_name(&name).to_lowercase());
-        while layouts.iter().any(|other| other.folder == folder) {
-            folder.as_mut_os_string().push("_");
-        }
-
+    let mut written = Vec::new();
+    for ((name, cluster), folder) in clusters.into_iter().zip(&folders) {
+        let folder = folder.clone();
         let options = Options {
             seed: args.seed.or(cluster.scenario.file.seed).map_or(0, |seed| seed.0),
             precision: args.precision.unwrap_or(PRECISION),
@@ -41,20 +41,43 @@ pub(crate) fn run(catalog: &Catalog, args: &NinesArgs, quiet: bool) -> Result<u8
             method: args.method.map(|name| if name == MethodName::Direct { Method::Direct } else { Method::Incidents }),
         };
         match pool.install(|| with_progress(&name, &cluster, options, quiet)) {
-            Ok(nines) => layouts.push(Layout { name, folder, cluster, options, nines }),
-            Err(stop) => return stopped(&name, stop, folder),
+            Ok(nines) => {
+                layouts.push(Layout { name, folder, cluster, options, nines });
+                // A layout can take hours, so none waits for the next one.
+                written = write(&layouts, &chart, args)?;
+            }
+            Err(stop) => {
+                if !layouts.is_empty() {
+                    report(&layouts, &written, args)?;
+                }
+                return stopped(&name, stop, &folder, (layouts.len(), folders.len()));
+            }
         }
     }
-
-    let written = write(&layouts, args)?;
-    if args.json {
-        print_json(&json(&layouts, &written))?
-    } else {
-        print(&text(&layouts, &written, args.verbose))?
-    }
+    report(&layouts, &written, args)?;
 
     let is_sound = |Layout { nines, .. }: &Layout| nines.is_precise && nines.rows.iter().all(|row| row.is_steady);
     Ok(if layouts.iter().all(is_sound) { VerdictKind::Pass } else { VerdictKind::Undecided }.exit_code())
+}
+
+/// Returns a folder for the incidents of each layout.
+fn claim_folders<'n>(names: impl Iterator<Item = &'n str>, out: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let mut folders = Vec::new();
+    for name in names {
+        let mut folder = out.join(file_name(name).to_lowercase());
+        while folders.contains(&folder) {
+            folder.as_mut_os_string().push("_");
+        }
+
+        // Only the measurement names the incidents, so any scenario in their folder may be in the way.
+        claim(&folder, Kind::Folder)?;
+        let paths = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
+        for path in paths.filter(|path| path.extension().is_some_and(|extension| extension == "json")) {
+            claim(path, Format::MeasuredRun)?;
+        }
+        folders.push(folder);
+    }
+    Ok(folders)
 }
 
 fn with_progress(name: &str, cluster: &Cluster, options: Options, quiet: bool) -> Result<Nines, Stop> {
@@ -69,11 +92,11 @@ fn with_progress(name: &str, cluster: &Cluster, options: Options, quiet: bool) -
     })
 }
 
-fn stopped(name: &str, stop: Stop, folder: PathBuf) -> Result<u8, Failure> {
+fn stopped(name: &str, stop: Stop, folder: &Path, (finished, all): (usize, usize)) -> Result<u8, Failure> {
     let (verdict, why, file) = match stop {
         Stop::Invalid(error) => return Err(error.into()),
         Stop::Interrupted => {
-            say("interrupted: nothing is written");
+            say(&format!("interrupted at {name}: {finished} of {} finished", count(all as u64, "layout")));
             return Ok(EXIT_CODE);
         }
         Stop::Violated(why, file) => (VerdictKind::Violated, why, file),
@@ -82,29 +105,28 @@ fn stopped(name: &str, stop: Stop, folder: PathBuf) -> Result<u8, Failure> {
     say(&format!("error: {name}: {why}"));
 
     let path = folder.join("failed.json");
-    make_folder(&folder)?;
-    write_files(&[scenario_file(path.clone(), &file)])?;
+    write_scenario(&path, &file)?;
     say(&format!("repeat: {} run {}", program(), quoted_path(&path.display().to_string())));
     Ok(verdict.exit_code())
 }
 
-fn scenario_file(path: PathBuf, file: &ScenarioFile) -> NewFile {
-    NewFile::data(path, &format!("{:#}\n", file.to_json().expect("a scenario is plain data")))
+fn write_scenario(path: &Path, file: &ScenarioFile) -> Result<(), Failure> {
+    write_run(&claim(path, Format::MeasuredRun)?, file.to_json().expect("a scenario is plain data"))
 }
 
-/// Writes the chart and the incidents. Returns the paths of the chart.
-fn write(layouts: &[Layout], args: &NinesArgs) -> Result<Vec<PathBuf>, Failure> {
+/// Writes the chart of all layouts so far, and the incidents of the last one. Returns the paths of the chart.
+fn write(layouts: &[Layout], files: &ChartFiles, args: &NinesArgs) -> Result<Vec<PathBuf>, Failure> {
     let style = Style { scale: args.scale, dark: args.dark };
     let chart = of_layouts(layouts, args.title.as_deref(), &command(args), style).map_err(Failure::Bad)?;
-    let paths = ["nines.svg", "nines.png", "nines.csv"].map(|name| args.out.join(name));
-
-    let contents = [chart.svg.as_bytes(), &chart.png, chart.csv.as_bytes()];
-    write_files(&Vec::from_iter(paths.iter().zip(contents).map(|(path, bytes)| NewFile::bytes(path.clone(), bytes))))?;
-    for layout in layouts {
-        make_folder(&layout.folder)?;
-        layout.examples().into_iter().try_for_each(|(path, file)| write_files(&[scenario_file(path, file)]))?;
+    let written = files.write(&chart)?;
+    for (path, file) in layouts.last().into_iter().flat_map(Layout::examples) {
+        write_scenario(&path, file)?;
     }
-    Ok(paths.into())
+    Ok(written)
+}
+
+fn report(layouts: &[Layout], written: &[PathBuf], args: &NinesArgs) -> Result<(), Failure> {
+    if args.json { print_json(&json(layouts, written)) } else { print(&text(layouts, written, args.verbose)) }
 }
 
 /// Returns the command with the options that change its numbers.

@@ -2,11 +2,12 @@
 
 use crate::args::PackArgs;
 use crate::shared::catalog::Catalog;
+use crate::shared::files::on_disk;
 use crate::shared::host::{self, Differences};
 use crate::shared::open::{failing_seed, open};
 use crate::shared::output::{Failure, print, say};
 use crate::shared::travel::packed::{Entry, collect, write};
-use crate::shared::write::{NewFile, outside, write_files};
+use crate::shared::write::{Format, claim, outside, write_files};
 use crate::shared::{failures, read};
 use serde_json::{Value, json};
 use splitbrain_core::node::host::{Access, Inputs};
@@ -23,6 +24,7 @@ pub(crate) fn run(catalog: &Catalog, args: &PackArgs) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     let origin = &opened.scenario.origin.clone();
     let recorded = read::failure(catalog, &args.run.scenario.scenario);
+    let given = args.out.as_ref().map(|path| claim(path, Format::Archive)).transpose()?;
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(crate::shared::signals::EXIT_CODE) };
     let ready = opened.drawn(seed).ready;
 
@@ -49,20 +51,32 @@ pub(crate) fn run(catalog: &Catalog, args: &PackArgs) -> Result<u8, Failure> {
     }
     prepare(&mut file, &mut inputs);
 
-    let path = args.out.clone().unwrap_or_else(|| Path::new(&file.name()).with_extension("tar.gz"));
-    let cannot = |why: String| Failure::Bad(format!("{} cannot be written: {why}", path.display()));
+    let cannot = |why: String| Failure::Bad(format!("the archive cannot be written: {why}"));
     let entries = collect(&inputs.paths).map_err(cannot)?;
     let text = serde_json::to_string_pretty(&file).map_err(|error| Failure::Internal(error.to_string()))?;
     let archive = write(&text, &entries).map_err(|error| cannot(error.to_string()))?;
 
-    write_files(&[NewFile::bytes(path.clone(), &archive)])?;
-    print(&joined(listing(&entries, &path, archive.len())))?;
-    let written = Some(outside(&path)).filter(|path| path.is_file()).and_then(|path| File::open(path).ok());
+    let destination = given.map_or_else(|| claim(usual_path(&file, &archive), Format::Archive), Ok)?;
+    write_files(&[destination.bytes(&archive)])?;
+    let path = destination.path();
+    print(&joined(listing(&entries, path, archive.len())))?;
+    let written = Some(outside(path)).filter(|path| path.is_file()).and_then(|path| File::open(path).ok());
     if written.is_some_and(|archive| !repeats(archive, &file.digest)) {
         say(&format!("error: the run in {} is not the recorded one: `replay` says what differs", path.display()));
         return Ok(VerdictKind::Nondeterministic.exit_code());
     }
     Ok(0)
+}
+
+/// Returns a path that is free, or has this very archive. Different failures can have the same name.
+fn usual_path(file: &FailureFile, archive: &[u8]) -> PathBuf {
+    let name = file.name();
+    let stem = name.trim_end_matches(".json");
+    let numbered = (2..).map(|number| format!("{stem}-{number}.tar.gz"));
+    let mut paths = [format!("{stem}.tar.gz")].into_iter().chain(numbered).map(PathBuf::from);
+
+    let is_same = |place: &Path| place.is_file() && std::fs::read(place).is_ok_and(|found| found == archive);
+    paths.find(|path| !on_disk(&outside(path)) || is_same(&outside(path))).expect("the numbers do not end")
 }
 
 /// Lets another process run the archive, so that nobody sends one that lacks a file.

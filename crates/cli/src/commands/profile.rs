@@ -7,15 +7,15 @@ use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::write::{NewFile, make_folder, write_files};
+use crate::shared::write::{Destination, Format, Kind, claim, write_files};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::Unmeasured;
-use splitbrain_experiment::profile::{Gauge, Profile, Subject};
+use splitbrain_experiment::profile::{Gauge, Profile, Stress, Subject};
 use splitbrain_registry::find;
 use splitbrain_report::chart::{Style, profile_files};
 use splitbrain_report::profiled;
 use splitbrain_scenario::VerdictKind;
-use std::path::PathBuf;
+use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<u8, Failure> {
     let mut overrides = args.settings.overrides();
@@ -29,8 +29,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     let rate = args.load.rate.map(|rate| rate.to_string().parse()).transpose();
     let rate = rate.map_err(|why| Failure::Bad(format!("--rate: {why}")))?;
     let mut profile = Profile::plan(catalog.entries, subjects, args.seeds, rate, deadline).map_err(Failure::Bad)?;
-    // Create the folder first, because a measurement is useless if its page cannot be written.
-    make_folder(&args.out)?;
+    let destinations = claim_files(&args.out)?;
 
     let _listening = listen();
     let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
@@ -51,9 +50,13 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     }
 
     let files = profile_files(&profile, Style { scale: args.scale, dark: args.dark }).map_err(Failure::Bad)?;
-    let written: Vec<PathBuf> = files.iter().map(|(name, _)| args.out.join(name)).collect();
-    let new = written.iter().zip(&files).map(|(path, (_, bytes))| NewFile::bytes(path.clone(), bytes));
-    write_files(&new.collect::<Vec<_>>())?;
+    let (mut written, mut new) = (Vec::new(), Vec::new());
+    for (name, bytes) in &files {
+        let file = destinations.iter().find(|file| file.path().ends_with(name)).expect("all files are claimed");
+        written.push(file.path().to_owned());
+        new.push(file.bytes(bytes));
+    }
+    write_files(&new)?;
     if args.json {
         print_data(&profiled::json(&profile, &written))?;
     } else {
@@ -61,6 +64,17 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
         print("           next to it are its pictures as SVG and PNG, and its numbers as CSV\n")?;
     }
     Ok(verdict(&profile).exit_code())
+}
+
+fn claim_files(folder: &Path) -> Result<Vec<Destination>, Failure> {
+    claim(folder, Kind::Folder)?;
+    let mut files =
+        vec![claim(folder.join("profile.html"), Format::Profile)?, claim(folder.join("profile.csv"), Format::Table)?];
+    for name in ["overview"].into_iter().chain(Stress::ALL.map(Stress::name)) {
+        files.push(claim(folder.join(format!("{name}.svg")), Format::Svg)?);
+        files.push(claim(folder.join(format!("{name}.png")), Format::Png)?);
+    }
+    Ok(files)
 }
 
 /// Returns the verdict. To find a limit is the purpose of a profile, but a protocol must be safe without any fault.

@@ -6,7 +6,7 @@ mod scenarios;
 use crate::args::ReplayArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::control::{Searcher, stored};
-use crate::shared::failures::{kind_of, known_besides, mark_shared_controls, write};
+use crate::shared::failures::{kind_of, known_besides, mark_shared_controls, update};
 use crate::shared::files::{in_folder, json_files};
 use crate::shared::host::{self, Differences};
 use crate::shared::open::Opened;
@@ -14,6 +14,7 @@ use crate::shared::output::{Failure, print, print_bytes, print_json, say, warn_o
 use crate::shared::scripts::{Updated, with_current_script};
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::workers;
+use crate::shared::write::{Kind, claim};
 use crate::shared::{executables, link, read, travel};
 use judgement::{Recorded, judge};
 use serde_json::{Value, json};
@@ -26,7 +27,7 @@ use splitbrain_report::table::{count, number};
 use splitbrain_report::vocabulary::Vocabulary;
 use splitbrain_scenario::{Finished, Scenario, VerdictKind, json_of};
 use splitbrain_search::hunt::FailureKind;
-use splitbrain_search::replay::Surroundings;
+use splitbrain_search::replay::{Control, Surroundings};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -212,7 +213,6 @@ fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer
     let mut child = Command::new(std::env::current_exe().unwrap_or_default());
     child.arg("replay").args(args.json.then_some("--json")).args(args.update.then_some("--update"));
     child.args(args.verbose.then_some("--verbose"));
-    child.args(args.verbose.then_some("--verbose"));
     child.args(quiet.then_some("--quiet")).args(args.jobs.map(|jobs| format!("--jobs={jobs}")));
     child.args(args.accept.as_ref().map(|reason| format!("--accept={reason}")));
     child.args(args.search.map(|seeds| format!("--search={seeds}"))).arg("--").arg(path).stderr(Stdio::inherit());
@@ -235,7 +235,7 @@ fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer
 /// Repeats all failures in a folder, and prints the results: to standard error if standard output is for data.
 pub(crate) fn replay_all(catalog: &Catalog, folder: &Path, is_data: bool, searcher: Searcher) -> Result<(), Failure> {
     let mut lines = Vec::new();
-    for path in in_folder(folder).unwrap_or_default() {
+    for path in in_folder(folder).unwrap_or_default().into_iter().take_while(|_| !interrupt::is_set()) {
         lines.extend(replay(catalog, &path, &text_of(&path)?, &ReplayArgs::default(), searcher)?.lines(&path, false));
     }
     match is_data {
@@ -316,6 +316,9 @@ fn replay_as(
         return Ok(replay_failure(&opened, &recorded, Some(0), &[], searcher));
     }
 
+    if args.update || args.accept.is_some() {
+        claim(path, Kind::Update)?;
+    }
     // Another open failure must not keep this one from being fixed, nor excuse it.
     let folder = path.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
     let others = if opened.ready.kind().has_places { known_besides(folder, &recorded) } else { Vec::new() };
@@ -323,7 +326,7 @@ fn replay_as(
     let mut replayed = replay_failure(&opened, &recorded, args.search, &others, searcher);
     let file = updated(&opened, recorded.clone(), &mut replayed, args, searcher);
     if file != recorded {
-        write(path.to_owned(), &file)?;
+        update(path, &file)?;
         mark_shared_controls(folder)?;
     }
     Ok(replayed)
@@ -348,10 +351,11 @@ fn updated(
     }
 
     let is_broken = replayed.answer == Answer::StillFails && replayed.state != "fails differently";
+    let is_partial = |control: &Control| control.places.is_empty() || control.rate.seeds == 0;
     let lacks_own = file
         .control
         .as_ref()
-        .is_none_or(|control| control.shared || control.places.is_empty() && opened.ready.kind().has_places);
+        .is_none_or(|control| control.shared || opened.ready.kind().has_places && is_partial(control));
     let wants_control = args.accept.is_some() || args.update && (lacks_own || args.search.is_some());
     if is_broken
         && wants_control

@@ -1,5 +1,6 @@
 //! `run`: runs one seed, or several until the first failure.
 
+mod files;
 mod losses;
 mod reasons;
 
@@ -8,16 +9,16 @@ use crate::shared::baseline::{with_baseline, without_faults};
 use crate::shared::catalog::Catalog;
 use crate::shared::compare::what_if;
 use crate::shared::doing::doing;
-use crate::shared::export::as_schedule;
 use crate::shared::open::{Opened, no_seed_for_a_schedule, open};
-use crate::shared::output::{Failure, print, print_data, print_report, say};
+use crate::shared::output::{Failure, is_printing, print, print_data, print_report, say};
 use crate::shared::progress::Progress;
-use crate::shared::signals::{EXIT_CODE, listen};
+use crate::shared::signals::{EXIT_CODE, IfStuck, if_stuck, listen};
 use crate::shared::stored_run::{warn_of_former_machines, warn_of_other_run};
-use crate::shared::write::{NewFile, write_files};
+use files::RunFiles;
 use losses::count_losses;
 use reasons::add_reasons;
 use splitbrain_core::node::{Harness, NodeId};
+use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
@@ -30,7 +31,6 @@ use splitbrain_report::{compare, json, places, run as text, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
 use std::borrow::Cow;
-use std::path::{Path, PathBuf};
 
 pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &as_given(args))?;
@@ -63,6 +63,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let Ok((seed, mut finished)) = found.map_err(interrupted) else { return Ok(EXIT_CODE) };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
     let is_whole = !interrupt::is_set();
+    let verdict = keep_verdict(&scenario, seed, &finished, args.json);
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
     warn_of_former_machines(&scenario, &finished);
     crate::shared::scripts::warn_of_slips(&*ready, seed);
@@ -78,7 +79,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         show_places(&*ready, seed);
     }
     // The rest takes little time. But writing a file may block, so from here on an interrupt ends the program.
-    drop(listening);
+    drop((listening, verdict));
     show_lines(&finished, &args.show);
     // Print the report before writing files. It must not be lost if the disk is full.
     let shown = several.then_some((seeds, latest));
@@ -86,11 +87,31 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let code = show(entry, &scenario, seed, (&finished, &account), args, (shown, summary))?;
     let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
     let code = compared.map_or(code, worse);
-    if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
-        let folder = write_all(folder, &*ready, &scenario, seed, (&finished, &account), continued)?;
-        say_unless(quiet, &format!("written to {}", folder.display()));
+    if let Some(out) = args.out.as_ref().filter(|_| is_whole) {
+        let files = RunFiles::claim(out, &*ready, seed)?;
+        files.write(&scenario, seed, &finished, &as_json(&scenario, seed, &finished, &account), continued)?;
+        say_unless(quiet, &format!("written to {}", files.folder.display()));
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+/// The further runs for a report can take long, and an interrupt among them must not lose the verdict.
+fn keep_verdict(scenario: &Scenario, seed: u64, finished: &Finished, as_json: bool) -> IfStuck {
+    let verdict = &finished.verdict;
+    let short = if as_json {
+        format!("{:#}\n", serde_json::json!({ "scenario": scenario.id, "seed": seed.to_string(), "verdict": verdict }))
+    } else {
+        let mut lines = vec![format!("verdict    {}", verdict.kind)];
+        lines.extend(verdict.reasons.iter().map(|reason| format!("           {reason}")));
+        lines.push(format!("repeat     {}", text::command("run", scenario, seed)));
+        joined(lines)
+    };
+    if_stuck(move || {
+        // Whatever blocks the report would block this too.
+        if !is_printing() {
+            let _ = print_data(&short);
+        }
+    })
 }
 
 fn say_unless(quiet: bool, text: &str) {
@@ -146,10 +167,11 @@ fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Fa
     {
         return Err(Failure::Bad("--show places needs the protocol `servers`, and no schedule".to_owned()));
     }
-    if let Some(folder) = &args.out {
-        check_id(&opened.scenario, folder)?;
+    let seeds = seeds(args, &opened.scenario.file);
+    if let Some(out) = &args.out {
+        RunFiles::check(out, &*opened.ready, seeds)?;
     }
-    Ok(seeds(args, &opened.scenario.file))
+    Ok(seeds)
 }
 
 /// Adds a recording to a violation, and to any failure with a planted bug. The report refers to earlier steps, which
@@ -184,20 +206,6 @@ fn as_given(args: &RunArgs) -> ScenarioArgs {
     let mut given = args.scenario.clone();
     given.changes.settings.set.extend(args.lenient.then(|| "lenient=true".to_owned()));
     given
-}
-
-/// Checks that the id of a scenario can name the folder of its results. Rejects ids that are empty or hidden, or that
-/// lead out of the output folder.
-fn check_id(scenario: &Scenario, folder: &Path) -> Result<(), Failure> {
-    match scenario.id.split('/').find(|part| part.is_empty() || part.starts_with('.')) {
-        None => Ok(()),
-        Some(part) => Err(Failure::Bad(format!(
-            "{}: results in {} would lie in a folder called `{part}`: give the file a name that does not begin with \
-             a dot",
-            scenario.origin,
-            folder.display()
-        ))),
-    }
 }
 
 /// Returns the seeds to run.
@@ -256,38 +264,4 @@ fn show_lines(finished: &Finished, shown: &[Shown]) {
     for line in finished.recording.iter().flat_map(|recording| &recording.lines).filter(is_shown) {
         say(&format!("{} {}", trace::seconds(line.time), trace::entry(line)));
     }
-}
-
-/// Writes all files about a run, and returns their folder. `continued` is the history beyond its violation.
-fn write_all(
-    folder: &Path,
-    ready: &dyn Runnable,
-    scenario: &Scenario,
-    seed: u64,
-    (finished, account): (&Finished, &Account),
-    continued: Option<Vec<String>>,
-) -> Result<PathBuf, Failure> {
-    let folder = folder.join(&scenario.id).join(seed.to_string());
-    let text_of = |lines: &[String]| lines.iter().map(|line| format!("{line}\n")).collect::<String>();
-    let mut files = vec![
-        NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", as_json(scenario, seed, finished, account))),
-        NewFile::data(folder.join("history.jsonl"), &text_of(&finished.history)),
-        NewFile::data(
-            folder.join("requests.csv"),
-            &splitbrain_report::requests::csv(&finished.observations.requests, &scenario.file.workload.zones),
-        ),
-    ];
-    if let Some(history) = continued {
-        files.push(NewFile::data(folder.join("history-continued.jsonl"), &text_of(&history)));
-    }
-    if let Some(recording) = &finished.recording {
-        files.push(NewFile::text(folder.join("trace.txt"), &trace::text(recording)));
-        files.push(NewFile::data(folder.join("schedule.json"), &as_schedule(scenario, seed, finished)));
-        for (name, node) in ready.harness().names.iter().zip(0..) {
-            let log = trace::standard_error(recording, NodeId::new(node));
-            files.push(NewFile::text(folder.join("node-logs").join(format!("{name}.log")), &log));
-        }
-    }
-    write_files(&files)?;
-    Ok(folder)
 }

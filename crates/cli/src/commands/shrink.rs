@@ -4,10 +4,10 @@ use crate::args::ShrinkArgs;
 use crate::shared::catalog::Catalog;
 use crate::shared::doing::doing;
 use crate::shared::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
-use crate::shared::output::{Failure, print_json};
+use crate::shared::output::{Failure, print_json, say};
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::smallest::{as_json, show, shrink, write};
+use crate::shared::smallest::{as_json, claim_out, show, shrink, write};
 use crate::shared::workers::workers;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::command;
@@ -16,6 +16,7 @@ use splitbrain_report::smallest::Failing;
 pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    let out = claim_out(args.out.as_deref())?;
     check_schedule(&opened)?;
     let pool = workers(args.jobs)?;
     let listening = listen();
@@ -25,14 +26,18 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     doing(command("shrink", &scenario, seed));
     let shrunk = pool.install(|| Some(shrink(Failing::of(entry, &scenario, seed)?, !args.no_schedule, quiet)));
     drop(listening);
+    if shrunk.is_none() && interrupt::is_set() {
+        say("interrupted before the run has failed");
+        return Ok(EXIT_CODE);
+    }
     let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
     let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;
     set_aside::warn(&scenario.origin, &scenario.file.expect, shrunk.expectations(), "only the failure is kept");
     if args.json {
         print_json(&as_json(&scenario, &shrunk))?;
-        args.out.iter().try_for_each(|path| write(&scenario, &shrunk, path))?;
+        out.iter().try_for_each(|file| write(&scenario, &shrunk, file))?;
     } else {
-        show(&scenario, &shrunk, &shrunk.text(args.verbose), args.out.as_deref())?;
+        show(&scenario, &shrunk, &shrunk.text(args.verbose), out.as_ref())?;
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
 }

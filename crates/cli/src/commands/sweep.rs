@@ -14,14 +14,15 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{show, shrink};
 use crate::shared::vary::combinations;
 use crate::shared::workers::{threads, workers};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Destination, Format, Kind, claim};
 use crash_points::crash_everywhere;
+use junit::Junit;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::smallest::Failing;
 use splitbrain_report::vocabulary::Vocabulary;
-use splitbrain_report::{compare, json::ENGINE, junit, measured, run::command, sweep as text, table::number, twice};
+use splitbrain_report::{compare, json::ENGINE, measured, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
 use splitbrain_search::sweep::{Group, Repeat, SweepReport, Work, sweep_with};
@@ -30,6 +31,7 @@ use std::path::PathBuf;
 use work::Swept;
 
 mod crash_points;
+mod junit;
 mod work;
 
 pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
@@ -44,6 +46,7 @@ pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, invocation: Invocation, q
         all.push(Swept { opened, baseline, path, set, place: all.len() });
     }
 
+    let junit = if args.spread.reports_here() { claim_outputs(args)? } else { None };
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work::of(&all, varied.len(), args))? {
         ControlFlow::Continue(session) => session,
         ControlFlow::Break(code) => return Ok(code),
@@ -52,8 +55,23 @@ pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, invocation: Invocation, q
         true => crash_all(&all, args),
         false if session.is_shard() => shard(&all, args, &mut session, quiet),
         false if session.lacks_seeds() => session.report_missing(None),
-        false => report_all(catalog, &all, args, &mut session, quiet),
+        false => {
+            let _listening = listen();
+            let junit = junit.map(|destination| Junit::new(destination, &all));
+            let code = report_all(catalog, &all, args, (&mut session, junit.as_ref()), quiet);
+            // What is known is written even if an error has ended the sweep.
+            let written = junit.map_or(Ok(()), Junit::write);
+            code.and_then(|code| written.map(|()| code))
+        }
     }
+}
+
+/// Returns the file for the JUnit report, if the user wants one.
+fn claim_outputs(args: &SweepArgs) -> Result<Option<Destination>, Failure> {
+    if let Some(folder) = &args.failures {
+        claim(folder, Kind::Folder)?;
+    }
+    args.junit.as_ref().map(|path| claim(path, Format::Junit)).transpose()
 }
 
 /// Sweeps each scenario and prints its report. Returns the exit code.
@@ -61,7 +79,7 @@ fn report_all(
     catalog: &Catalog,
     all: &[Swept],
     args: &SweepArgs,
-    session: &mut Session,
+    (session, junit): (&mut Session, Option<&Junit>),
     quiet: bool,
 ) -> Result<u8, Failure> {
     if let Some(folder) = args.failures.as_deref().filter(|folder| folder.is_dir()) {
@@ -80,11 +98,14 @@ fn report_all(
         if session.lacks_seeds() {
             return session.report_missing(None);
         }
+        if let Some(junit) = junit {
+            junit.add(swept, &report);
+        }
         crate::shared::scripts::warn_of_slips(&*swept.opened.ready, swept.seeds(args).first);
         worst = worse(worst, print_one((swept, all.len() > 1), args, &report, compared.as_ref())?);
         after(&swept.opened, &report, files, args, quiet)?;
         reports.push((swept.name(), report));
-        if interrupt::is_set() || reader_has_gone() {
+        if interrupt::is_set() || !has_reader(args) {
             break;
         }
     }
@@ -98,9 +119,6 @@ fn report_all(
     }
     if reports.len() > 1 && !args.json && args.per_seed.is_none() {
         print(&joined(["".to_owned()].into_iter().chain(text::summary(&reports))))?;
-    }
-    if let Some(path) = &args.junit {
-        write_files(&[NewFile::text(path.clone(), &junit::text(&reports))])?;
     }
     Ok(worst.exit_code())
 }
@@ -127,6 +145,11 @@ fn shard(all: &[Swept], args: &SweepArgs, session: &mut Session, quiet: bool) ->
         }
     }
     session.report_shard(worst, &seen)
+}
+
+/// Returns whether anybody wants further results. Files do, even after `head` has closed standard output.
+fn has_reader(args: &SweepArgs) -> bool {
+    !reader_has_gone() || args.junit.is_some() || args.failures.is_some()
 }
 
 fn worse(one: VerdictKind, other: VerdictKind) -> VerdictKind {
@@ -217,7 +240,10 @@ fn one(
         }
         // Each call must make progress, and must not leave out a recorded seed, which may have failed.
         let has_time = !is_over() || journal.ran == ran_before || journal.next_recorded().is_some();
-        has_time && work::failures_max(args).is_none_or(|most| state.failed < most) && printed.is_ok()
+        has_time
+            && work::failures_max(args).is_none_or(|most| state.failed < most)
+            && printed.is_ok()
+            && has_reader(args)
     });
     let report = report.map_err(Failure::Internal)?;
     printed?;
@@ -287,7 +313,7 @@ fn after(
     let groups = report.failures.iter().filter(|_| !interrupt::is_set());
     let seeds: Vec<u64> = groups.filter_map(|group: &Group| group.shortest.parse().ok()).collect();
     if let Some(folder) = &args.failures {
-        let lines = files.replace(folder, opened, &seeds, Searcher { pool: &workers(args.jobs)?, quiet })?;
+        let lines = files.settle(folder, opened, &seeds, Searcher { pool: &workers(args.jobs)?, quiet })?;
         if !args.json && args.per_seed.is_none() {
             print(&joined(lines))?;
         }

@@ -6,10 +6,10 @@ use crate::shared::compare::diff;
 use crate::shared::doing::doing;
 use crate::shared::export::as_schedule;
 use crate::shared::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
-use crate::shared::output::{Failure, print_bytes, prints_to_terminal, warn_once};
+use crate::shared::output::{Failure, print_bytes, prints_to_terminal};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, Listening, listen};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{self, Destination, claim, write_files};
 use splitbrain_consistency::format::{Format, only_lists, promised, write_edn};
 use splitbrain_core::node::Harness;
 use splitbrain_core::node::monitor::Captured;
@@ -31,6 +31,8 @@ use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    let format = if args.json { TraceFormat::Json } else { args.format };
+    let out = args.out.as_ref().map(|path| claim(path, format_of_file(format))).transpose()?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
     drop(listening);
@@ -39,10 +41,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     doing(command("trace", &scenario, seed));
     let listening = listen();
     if matches!(args.format, TraceFormat::Pcap) {
-        return capture(&*ready, seed, args, listening);
-    }
-    if args.out.as_ref().is_some_and(|path| path.extension().is_some_and(|extension| extension == "pcap")) {
-        warn_once("this file gets no packets without `--format pcap`".to_owned());
+        return capture(&*ready, seed, (args, out), listening);
     }
     let places = args.why && ready.kind().has_places;
     let finished = ready.run_with(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
@@ -58,7 +57,10 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     if args.causes && !args.why && !matches!(finished.summary.ending, Ending::Violated(_)) {
         return Err(nothing("--causes"));
     }
-    let why = args.why.then(|| explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))).transpose()?;
+    let why = if args.why { explain(&*ready, seed, &finished, quiet) } else { None };
+    if args.why && why.is_none() && !interrupt::is_set() {
+        return Err(nothing("--why"));
+    }
     let suspects = match &finished.summary.ending {
         Ending::Violated(violation) if places => destructions(recording, &violation.evidence),
         _ => Vec::new(),
@@ -75,7 +77,6 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         None => Shown { lines: selection.of(recording), cycle: None, suspects: &[] },
     };
 
-    let format = if args.json { TraceFormat::Json } else { args.format };
     let wants_lines = args.verbose || args.facts || !args.about.is_empty();
     let run = (&scenario, seed, &finished);
     let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !wants_lines) {
@@ -84,18 +85,42 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         Some(_) => in_words(&*ready, (seed, &finished), &shown),
         None => formatted(format, &shown, run, &ready.harness())?,
     };
-    match &args.out {
-        Some(path) => write_files(&[NewFile::bytes(path.clone(), text.as_bytes())])?,
-        None => print_bytes(text.as_bytes())?,
-    }
+    put(out, text.as_bytes())?;
     if interrupt::is_set() {
         return Ok(EXIT_CODE);
     }
     Ok(finished.verdict.kind.exit_code())
 }
 
+fn format_of_file(format: TraceFormat) -> write::Format {
+    match format {
+        TraceFormat::Text => write::Format::Trace,
+        TraceFormat::Json => write::Format::Events,
+        TraceFormat::Schedule => write::Format::Schedule,
+        TraceFormat::Draws => write::Format::Draws,
+        TraceFormat::Jepsen => write::Format::Jepsen,
+        TraceFormat::Mermaid => write::Format::Mermaid,
+        TraceFormat::Perfetto => write::Format::Perfetto,
+        TraceFormat::Shiviz => write::Format::Shiviz,
+        TraceFormat::Pcap => write::Format::Pcap,
+    }
+}
+
+/// Writes the trace to its file, or else to standard output.
+fn put(out: Option<Destination>, bytes: &[u8]) -> Result<(), Failure> {
+    match out {
+        Some(file) => write_files(&[file.bytes(bytes)]),
+        None => print_bytes(bytes),
+    }
+}
+
 /// Writes the packets that the nodes send, or all at the interfaces of some nodes.
-fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listening) -> Result<u8, Failure> {
+fn capture(
+    ready: &dyn Runnable,
+    seed: u64,
+    (args, out): (&TraceArgs, Option<Destination>),
+    listening: Listening,
+) -> Result<u8, Failure> {
     if !ready.kind().makes_connections {
         return Err(Failure::Bad("--format pcap: only the protocol `servers` has packets".to_owned()));
     }
@@ -108,10 +133,7 @@ fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listeni
     let is_shown =
         |packet: &&Captured| if args.node.is_empty() { !packet.is_incoming } else { args.node.contains(&packet.node) };
     let file = splitbrain_host::pcap(finished.observations.packets.iter().filter(is_shown));
-    match &args.out {
-        Some(path) => write_files(&[NewFile::bytes(path.clone(), &file)])?,
-        None => print_bytes(&file)?,
-    }
+    put(out, &file)?;
     Ok(if interrupt::is_set() { EXIT_CODE } else { finished.verdict.kind.exit_code() })
 }
 
@@ -210,7 +232,9 @@ fn formatted(
             let events = events.map_err(|bad| Failure::Internal(format!("our own history cannot be read: {bad}")))?;
             // Elle understands only lists.
             let events = only_lists(&events);
-            for_programs(&write_edn(&events, promised(&history, Format::JsonLines).as_deref()))
+            let edn = write_edn(&events, promised(&history, Format::JsonLines).as_deref());
+            // Nothing else tells it from a history of a real system, which no command may replace.
+            for_programs(&edn.replacen("}\n", ", :simulator :splitbrain}\n", 1))
         }
         TraceFormat::Mermaid => {
             let diagram = mermaid::text(&shown.all(), scenario.file.nodes);

@@ -7,7 +7,7 @@ use crate::shared::doing::doing;
 use crate::shared::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
 use crate::shared::output::{Failure, print};
 use crate::shared::signals::{EXIT_CODE, listen};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Format, claim, write_files};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
@@ -16,7 +16,7 @@ use splitbrain_report::page::{self, RunWriter};
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_report::why::failed_check;
-use splitbrain_scenario::{Divergence, Finished, RunOptions, Runnable};
+use splitbrain_scenario::{Divergence, Finished, RunOptions, Runnable, Scenario};
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -24,10 +24,12 @@ use std::rc::Rc;
 pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    let given = args.out.as_ref().map(|path| claim(path, Format::Page)).transpose()?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
     let first = opened.drawn(seed);
     let scenario = &first.scenario;
+    let destination = given.map_or_else(|| claim(usual_path(scenario, seed), Format::Page), Ok)?;
     doing(command("view", scenario, seed));
     let (finished, writer) = match args.diff {
         Some(_) => (first.ready.run(seed, true), RunWriter::default()),
@@ -53,11 +55,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     drop(finished.recording);
     let page = page::with_runs(&shown, divergence.as_ref().map(|divergence| divergence.entry - 1));
 
-    let name = scenario.id.rsplit('/').next().unwrap_or(&scenario.id);
-    let seeded = if scenario.file.schedule.is_some() { String::new() } else { format!("-{seed}") };
-    let path = args.out.clone().unwrap_or_else(|| PathBuf::from(format!("{name}{seeded}.html")));
-    write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
-    let path = path.display().to_string();
+    write_files(&[destination.bytes(page.as_bytes())])?;
+    let path = destination.path().display().to_string();
     // The picture of a failure numbers its own steps.
     let steps = failure.is_none().then(|| format!(": {} steps", number(finished.summary.last_step())));
     let mut lines = vec![format!("written    {}{}", quoted_path(&path), steps.unwrap_or_default())];
@@ -69,9 +68,18 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     if let Ending::Unplayable(line) = &finished.summary.ending {
         lines.push(format!("unplayable the page ends before {line}"));
     }
+    if interrupt::is_set() {
+        lines.push("           the command was interrupted, so the page may show only a part of the run".to_owned());
+    }
     lines.push("           open the file in a browser; it needs no server and no network".to_owned());
     print(&joined(lines))?;
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
+}
+
+fn usual_path(scenario: &Scenario, seed: u64) -> PathBuf {
+    let name = scenario.id.rsplit('/').next().unwrap_or(&scenario.id);
+    let seeded = if scenario.file.schedule.is_some() { String::new() } else { format!("-{seed}") };
+    PathBuf::from(format!("{name}{seeded}.html"))
 }
 
 /// Writes the page of the run that `run` would choose.

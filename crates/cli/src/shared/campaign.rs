@@ -3,7 +3,7 @@
 
 use crate::args::{JobFile, Share, Spread};
 use crate::shared::output::{Failure, print_bytes, say};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Format, Kind, claim, write_files};
 use splitbrain_report::table::count;
 use splitbrain_results::jobs::{Job, SbatchOptions, ShardCommand, Submission, shard_of_task, short_name, utf8};
 use splitbrain_results::{Campaign, Folder, Journal, Shard, Survey, Trouble};
@@ -72,6 +72,9 @@ pub(crate) fn start<'s>(
     let campaign = work.campaign(words);
     let path = spread.results.clone().unwrap_or_else(|| default_folder(&campaign, spread));
     let command = ShardCommand::new(&campaign.command, &path).map_err(Failure::Bad)?;
+    if spread.emit.is_none() {
+        claim(&path, Kind::Folder)?;
+    }
     let role = match (spread.shard, spread.shards) {
         (None, None) => Role::Whole,
         (None, Some(shards)) => return elsewhere(spread, &work, campaign, &command, shards, quiet).map(Break),
@@ -158,22 +161,29 @@ fn elsewhere(
     let folder = Folder::read_for_all(results, campaign, shards).map_err(Failure::Bad)?;
     let missing = work.missing(&surveyed(&folder, shards)?);
     let tasks: Vec<u32> = missing.iter().map(|(shard, _)| shard.number).collect();
+    claim(results.join("campaign.jsonl"), Format::Results)?;
+    claim(results.join("slurm"), Kind::OwnFolder("shard.sh", Format::JobScript))?;
     let submission = Submission::new(job, options, write_file).map_err(Failure::Bad)?;
     slurm::OnSlurm { submission, campaign: &folder.campaign, command }.run(&tasks, quiet)
 }
 
+/// Writes one of the files that [`elsewhere`] has claimed.
 fn write_file(path: &Path, text: &str) -> Result<(), String> {
-    write_files(&[NewFile::bytes(path.to_owned(), text.as_bytes())]).map_err(|why| why.to_string())
+    let written = claim(path, Kind::Update).and_then(|file| write_files(&[file.bytes(text.as_bytes())]));
+    written.map_err(|why| why.to_string())
 }
 
 fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<ControlFlow<u8, Session<'s>>, Failure> {
-    // Another build of this version can write the report, unless it would read the command differently.
+    // Another build or version can write the report, unless it would read the command differently. The number of the
+    // format says whether it can read the results.
     let stored = &folder.campaign;
-    let (build, content, programs) = (stored.build.clone(), stored.content.clone(), stored.programs.clone());
     let own = work.campaign(stored.command.clone());
-    let (is_same_build, is_same_content, has_same_programs) =
-        (own.build == build, own.content == content, own.programs == programs);
-    if let Some(difference) = stored.difference(&Campaign { build, content, programs, ..own }) {
+    let is_same_build = own.build == stored.build;
+    let is_same_content = own.content == stored.content;
+    let has_same_programs = own.programs == stored.programs;
+
+    let Campaign { engine, build, content, programs, .. } = stored.clone();
+    if let Some(difference) = stored.difference(&Campaign { engine, build, content, programs, ..own }) {
         return Err(Failure::Bad(format!("{} has results of {difference}", paths[0].display())));
     }
     // The expectations in the stored text decide the verdict. Another build may hash the same text differently.
@@ -184,7 +194,7 @@ fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<Contr
         )));
     }
     if !is_same_build {
-        say("note: these results are of another build of this version, whose runs may differ");
+        say(&format!("note: these results are of another build, of {}, whose runs may differ", stored.engine));
     }
     if !has_same_programs {
         say("note: the nodes' programs or files have changed since the shards ran; repeated runs may differ");

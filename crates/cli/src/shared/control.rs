@@ -1,10 +1,10 @@
 //! Records what the programs that have a failure do, so that `replay` can compare a changed one.
 
-use crate::shared::open::Opened;
 use crate::shared::output::{say, warn_once};
 use crate::shared::progress::{Progress, deadline};
 use crate::shared::workers::Workers;
 use splitbrain_core::node::Nanos;
+use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::table::count;
@@ -43,23 +43,25 @@ impl Searcher<'_> {
         self.pool.install(|| search(&mut show))
     }
 
-    /// Measures the control of a failure that a scenario has just shown. Returns `None` after an interrupt.
-    pub fn first_control(self, opened: &Opened, file: &FailureFile) -> Option<Control> {
-        let mut control = self.control(opened.entry, file, None)?;
-        if opened.ready.kind().has_places {
-            control.written = opened.ready.scenario().file.to_json().ok()?["workload"].as_object().cloned();
-        }
+    /// Measures the control of a failure that has just been stored. An interrupt leaves the control as it is.
+    pub fn first_control(self, entry: &Entry, file: &FailureFile) -> Option<Control> {
+        let Some(mut control) = self.measure(entry, file, None) else { return file.control.clone() };
+        control.places = file.control.as_ref().map(|stored| stored.places.clone()).unwrap_or_default();
         Some(control)
     }
 
-    /// Returns `None` after an interrupt.
+    /// Finds the places of a failure again, and measures its control. Returns `None` after an interrupt.
     pub fn control(self, entry: &Entry, file: &FailureFile, seeds: Option<u64>) -> Option<Control> {
+        let places = places(entry, file).map(|control| control.places).unwrap_or_default();
+        let mut control = self.measure(entry, file, seeds)?;
+        control.places = places;
+        Some(control)
+    }
+
+    fn measure(self, entry: &Entry, file: &FailureFile, seeds: Option<u64>) -> Option<Control> {
         let what = format!("control for {}", file.check);
         reopened(entry, file, |stored| {
-            let places = if stored.ready.kind().has_places { stored.places(file.cause.as_ref()) } else { Vec::new() };
-            let mut control = self.run(&what, |say| stored.measure(seeds, &mut |seeds| say(count(seeds, "seed"))))?;
-            control.places = places;
-            Some(control)
+            self.run(&what, |say| stored.measure(seeds, &mut |seeds| say(count(seeds, "seed"))))
         })
     }
 
@@ -68,6 +70,17 @@ impl Searcher<'_> {
         let what = format!("rate of {}", file.check);
         reopened(entry, file, |stored| self.run(&what, |say| stored.rate(&mut |seeds| say(count(seeds, "seed")))))
     }
+}
+
+/// Returns a control with the places of a failure of servers, but without a rate. That takes only one run.
+pub(crate) fn places(entry: &Entry, file: &FailureFile) -> Option<Control> {
+    if !entry.kind().has_places || interrupt::is_set() {
+        return None;
+    }
+    let mut control = file.control.clone().unwrap_or_default();
+    control.places = reopened(entry, file, |stored| Some(stored.places(file.cause.as_ref())))?;
+    // An interrupted run has reached only some of them.
+    if interrupt::is_set() { None } else { Some(control) }
 }
 
 /// Reads the failure as `replay` will, because both must make the same runs.

@@ -1,25 +1,31 @@
 //! Records failures in the files of a folder.
 
-use crate::shared::control::Searcher;
+use crate::shared::control::{Searcher, places};
 use crate::shared::export::resolved;
-use crate::shared::files::in_folder;
+use crate::shared::files::{in_folder, on_disk};
 use crate::shared::open::Opened;
 use crate::shared::output::{Failure, warn_once};
 use crate::shared::provenance::stamped;
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Destination, Kind, claim, write_files};
 use crate::shared::{executables, host, read};
 use serde_json::Value;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
-pub(crate) fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {
+/// Writes a recorded failure again, with what has become known about it.
+pub(crate) fn update(path: &Path, file: &FailureFile) -> Result<(), Failure> {
+    write(&claim(path, Kind::Update)?, file)
+}
+
+fn write(destination: &Destination, file: &FailureFile) -> Result<(), Failure> {
     let text = serde_json::to_string_pretty(file).map_err(|error| Failure::Internal(error.to_string()))?;
-    write_files(&[NewFile::data(path, &format!("{text}\n"))])
+    write_files(&[destination.data(&format!("{text}\n"))])
 }
 
 fn files(folder: &Path) -> impl Iterator<Item = (PathBuf, FailureFile)> {
@@ -67,7 +73,7 @@ pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
         let is_shared = others.any(|other| other != kind_of(file) && other.can_pass_for(&kind_of(file)));
         if let Some(mut control) = file.control.clone().filter(|control| is_shared && !control.shared) {
             control.shared = true;
-            write(path.clone(), &FailureFile { control: Some(control), ..file.clone() })?;
+            update(path, &FailureFile { control: Some(control), ..file.clone() })?;
         }
     }
     Ok(())
@@ -76,19 +82,20 @@ pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
 /// Repeats a seed, and describes its failure if it has one.
 pub(crate) fn of_seed(opened: &Opened, seed: u64) -> Result<Option<FailureFile>, Failure> {
     let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
-    of_run(drawn.as_deref().unwrap_or(opened.ready.as_ref()), seed)
+    let file = of_run(drawn.as_deref().unwrap_or(opened.ready.as_ref()), seed)?;
+    Ok(file.map(|file| with_workload(file, opened)))
 }
 
 /// Repeats the failure of a hunt and describes it. After an interrupt, the file has all but the fingerprints of the
 /// run.
-pub(crate) fn of_found(found: &Found) -> Result<Option<FailureFile>, Failure> {
+pub(crate) fn of_found(opened: &Opened, found: &Found) -> Result<Option<FailureFile>, Failure> {
     let file = match of_run(&*found.drawn, found.seed)? {
         None if interrupt::is_set() => {
             Some(describe(&*found.drawn, found.seed, "", (&found.reason, &found.evidence), &Recording::default())?)
         }
         file => file,
     };
-    Ok(file.map(|file| FailureFile { cause: found.cause.clone(), ..file }))
+    Ok(file.map(|file| with_workload(FailureFile { cause: found.cause.clone(), ..file }, opened)))
 }
 
 fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failure> {
@@ -134,26 +141,53 @@ fn alike(folder: &Path, file: &FailureFile) -> Option<(PathBuf, FailureFile)> {
     all.min_by_key(|(_, known)| known.fixed.is_some())
 }
 
-/// The branches of a hunt share their seed, so different failures can have the same name.
-fn free_path(folder: &Path, name: &str) -> PathBuf {
+/// Writes a failure under a name that no file has. The branches of a hunt share their seed, so different failures can
+/// ask for the same one.
+fn write_new(folder: &Path, file: &FailureFile) -> Result<PathBuf, Failure> {
+    let name = file.name();
     let numbered = (2..).map(|number| format!("{}-{number}.json", name.trim_end_matches(".json")));
-    let mut paths = [name.to_owned()].into_iter().chain(numbered).map(|name| folder.join(name));
-    paths.find(|path| !path.exists()).expect("the numbers do not end")
+    let paths = [name.clone()].into_iter().chain(numbered).map(|name| folder.join(name));
+
+    for path in paths.filter(|path| !on_disk(path)) {
+        match claim(&path, Kind::New).and_then(|destination| write(&destination, file)) {
+            // Another process has taken the name first.
+            Err(_) if on_disk(&path) => continue,
+            written => return written.map(|()| path),
+        }
+    }
+    unreachable!("the numbers do not end")
 }
 
 /// Notes a failure in a folder: writes its file, unless there is one about the same bug.
-pub(crate) fn store(folder: &Path, file: &FailureFile) -> Result<(Filed, FailureFile), Failure> {
-    let Some((path, mut known)) = alike(folder, file) else {
-        let path = free_path(folder, &file.name());
-        write(path.clone(), file)?;
-        return Ok((Filed::new(path, Standing::New), file.clone()));
-    };
+pub(crate) fn store(folder: &Path, file: &FailureFile, entry: &Entry) -> Result<(Filed, FailureFile), Failure> {
+    let Some((path, mut known)) = alike(folder, file) else { return store_new(folder, file, entry) };
 
     if known.fixed.take().is_none() {
         return Ok((of_known(path, &known), known));
     }
-    write(path.clone(), &known)?;
+    update(&path, &known)?;
     Ok((Filed::new(path, Standing::Regressed), known))
+}
+
+/// Writes the failure first, and its places as soon as they are known, because an interrupt can come at any time.
+fn store_new(folder: &Path, file: &FailureFile, entry: &Entry) -> Result<(Filed, FailureFile), Failure> {
+    let path = write_new(folder, file)?;
+
+    let mut file = file.clone();
+    if let Some(control) = places(entry, &file) {
+        file.control = Some(control);
+        update(&path, &file)?;
+    }
+    Ok((Filed::new(path, Standing::New), file))
+}
+
+/// Keeps the workload that the user wrote in a failure of servers, because `replay` draws further ones from it.
+fn with_workload(mut file: FailureFile, opened: &Opened) -> FailureFile {
+    if opened.ready.kind().has_places {
+        let written = opened.ready.scenario().file.to_json().unwrap_or_default();
+        file.control.get_or_insert_default().written = written["workload"].as_object().cloned();
+    }
+    file
 }
 
 pub(crate) fn of_known(path: PathBuf, file: &FailureFile) -> Filed {
@@ -161,11 +195,12 @@ pub(crate) fn of_known(path: PathBuf, file: &FailureFile) -> Filed {
     Filed { remark: file.accepted.clone(), ..Filed::new(path, standing) }
 }
 
-/// The files of the first seeds that fail in a sweep. At its end, those of the shortest runs replace them.
+/// The files that a sweep writes as soon as a seed fails. At its end, each gives way to a shorter run of its failure.
 #[derive(Default)]
 pub(crate) struct Provisional {
     causes: Vec<String>,
-    paths: Vec<PathBuf>,
+    /// The files that this sweep has created.
+    files: Vec<(PathBuf, FailureFile)>,
 }
 
 impl Provisional {
@@ -176,31 +211,52 @@ impl Provisional {
         self.causes.push(cause.to_owned());
 
         if let Some(file) = of_seed(opened, seed)?.filter(|file| alike(folder, file).is_none()) {
-            self.paths.push(folder.join(file.name()));
-            store(folder, &file)?;
+            let (filed, file) = store_new(folder, &file, opened.entry)?;
+            self.files.push((filed.path, file));
         }
         Ok(())
     }
 
-    /// Records these seeds instead, unless there is an interrupt. Returns a line about each file.
-    pub fn replace(
-        self,
+    /// Records the failures of these seeds, and measures the controls of the new ones. Returns a line about each file.
+    pub fn settle(
+        mut self,
         folder: &Path,
         opened: &Opened,
         seeds: &[u64],
         searcher: Searcher,
     ) -> Result<Vec<String>, Failure> {
-        let files = seeds.iter().map(|seed| of_seed(opened, *seed)).collect::<Result<Vec<_>, _>>()?;
-        if interrupt::is_set() {
-            return Ok(self.paths.into_iter().map(|path| Filed::new(path, Standing::New).to_string()).collect());
+        let mut stored = Vec::new();
+        for seed in seeds {
+            // The run of an interrupt has no failure, or another one.
+            let Some(file) = of_seed(opened, *seed)?.filter(|_| !interrupt::is_set()) else { continue };
+            stored.push(self.record_shortest(folder, &file, opened.entry)?);
         }
+        // A failure stays if no shortest run has turned out to be the same.
+        stored.extend(self.files.into_iter().map(|(path, file)| (Filed::new(path, Standing::New), file)));
 
-        self.paths.iter().for_each(|path| _ = std::fs::remove_file(path));
-        let stored = files.iter().flatten().map(|file| store(folder, file)).collect::<Result<Vec<_>, _>>()?;
         for (filed, file) in stored.iter().filter(|(filed, _)| filed.standing == Standing::New) {
-            let control = searcher.first_control(opened, file);
-            write(filed.path.clone(), &FailureFile { control, ..file.clone() })?;
+            let control = searcher.first_control(opened.entry, file);
+            update(&filed.path, &FailureFile { control, ..file.clone() })?;
         }
         Ok(stored.iter().map(|(filed, _)| filed.to_string()).collect())
+    }
+
+    fn record_shortest(
+        &mut self,
+        folder: &Path,
+        shortest: &FailureFile,
+        entry: &Entry,
+    ) -> Result<(Filed, FailureFile), Failure> {
+        let is_same = |(_, own): &(PathBuf, FailureFile)| kind_of(own).accounts_for(&kind_of(shortest));
+        let Some(place) = self.files.iter().position(is_same) else { return store(folder, shortest, entry) };
+
+        let (path, first) = self.files.remove(place);
+        if first.seed == shortest.seed {
+            return Ok((Filed::new(path, Standing::New), first));
+        }
+        // The folder has the failure at every moment. If the first file cannot be removed, it has it twice.
+        let stored = store_new(folder, shortest, entry)?;
+        let _ = std::fs::remove_file(path);
+        Ok(stored)
     }
 }

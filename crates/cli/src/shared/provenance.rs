@@ -9,7 +9,7 @@ use splitbrain_report::run::{program, quoted};
 use std::sync::{Mutex, PoisonError};
 
 /// The options that change where and how quickly a file is written, but not its content.
-const WITH_VALUE: &[&str] = &["--out", "-o", "--failures", "--coverage", "--jobs", "-j", "-qj"];
+const WITH_VALUE: &[&str] = &["--out", "-o", "--failures", "--coverage", "--runs", "--jobs", "-j", "-qj"];
 const FLAGS: &[&str] = &["--quiet", "-q", "--verbose", "-v", "--json", "--allow-known"];
 
 struct Maker {

@@ -42,6 +42,29 @@ impl Drop for Listening {
     }
 }
 
+type Rescue = Box<dyn FnOnce() + Send>;
+static RESCUE: Mutex<Option<Rescue>> = Mutex::new(None);
+
+/// As long as this value exists, its command can save what it knows.
+pub(crate) struct IfStuck(());
+
+/// Calls `rescue` from another thread if an interrupted command gets stuck before it can report.
+pub(crate) fn if_stuck(rescue: impl FnOnce() + Send + 'static) -> IfStuck {
+    let earlier = replace_rescue(Some(Box::new(rescue)));
+    assert!(earlier.is_none(), "a command has one rescue at a time");
+    IfStuck(())
+}
+
+impl Drop for IfStuck {
+    fn drop(&mut self) {
+        replace_rescue(None);
+    }
+}
+
+fn replace_rescue(new: Option<Rescue>) -> Option<Rescue> {
+    std::mem::replace(&mut RESCUE.lock().unwrap_or_else(std::sync::PoisonError::into_inner), new)
+}
+
 /// Starts to handle interrupts. If no thread can be started for that, interrupts end the program as usual.
 pub(crate) fn install() {
     #[cfg(unix)]
@@ -67,10 +90,13 @@ fn hear() {
             // A handler of a node may never return, and does not check the flag. A reader may never read again.
             let _ = std::thread::Builder::new().name("patience".to_owned()).spawn(|| {
                 patience::wait_until_stuck();
-                say(match is_printing() {
-                    true => "interrupted, and standard output is not being read, so the report is incomplete",
-                    false => "interrupted in the middle of a long step, so there is no report",
+                let rescue = replace_rescue(None);
+                say(match (is_printing(), &rescue) {
+                    (true, _) => "interrupted, and standard output is not being read, so the report is incomplete",
+                    (false, Some(_)) => "interrupted in the middle of a long step, so the report is incomplete",
+                    (false, None) => "interrupted in the middle of a long step, so there is no report",
                 });
+                rescue.into_iter().for_each(|rescue| rescue());
                 end();
             });
         }

@@ -3,7 +3,7 @@
 use crate::shared::output::{Failure, print, print_report, warn_once};
 use crate::shared::progress::Progress;
 use crate::shared::provenance::stamped;
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Destination, Format, claim, write_files};
 use serde_json::{Value, json};
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
@@ -19,21 +19,30 @@ pub(crate) fn shrink(failing: Failing, by_steps: bool, quiet: bool) -> Shrunk {
     failing.shrink(by_steps, &mut |line| progress.say(line))
 }
 
+/// Claims the file of `--out` for a shrunk run.
+pub(crate) fn claim_out(out: Option<&Path>) -> Result<Option<Destination>, Failure> {
+    out.map(|path| claim(path, Format::Shrunk)).transpose()
+}
+
 /// Prints the report on a shrunk run, writes the run to a file, and prints the commands for that file.
-pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, report: &str, out: Option<&Path>) -> Result<(), Failure> {
+pub(crate) fn show(
+    scenario: &Scenario,
+    shrunk: &Shrunk,
+    report: &str,
+    out: Option<&Destination>,
+) -> Result<(), Failure> {
     print_report(&format!("{report}\n"))?;
 
     let usual = usual_path(scenario, shrunk);
-    let path = out.unwrap_or(&usual);
-    match write(scenario, shrunk, path) {
+    if let Some(out) = out {
+        write(scenario, shrunk, out)?;
+    } else if let Err(why) = claim(&usual, Format::Shrunk).and_then(|file| write(scenario, shrunk, &file)) {
         // Nobody has asked for this file, so it must not change the exit code.
-        Err(why) if out.is_none() => {
-            warn_once(format!("{why}; --out chooses another file"));
-            return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.original().seed()))]));
-        }
-        written => written?,
+        warn_once(format!("{why}; --out chooses another file"));
+        return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.original().seed()))]));
     }
 
+    let path = out.map_or(usual.as_path(), Destination::path);
     let (path, program) = (quoted_path(&path.display().to_string()), program());
     print(&joined([
         format!("written    {path}"),
@@ -52,8 +61,8 @@ fn usual_path(scenario: &Scenario, shrunk: &Shrunk) -> PathBuf {
 }
 
 /// Writes a shrunk run as a scenario.
-pub(crate) fn write(scenario: &Scenario, shrunk: &Shrunk, path: &Path) -> Result<(), Failure> {
-    write_files(&[NewFile::data(path.to_owned(), &text(&stamped(concise(scenario, shrunk))))])
+pub(crate) fn write(scenario: &Scenario, shrunk: &Shrunk, file: &Destination) -> Result<(), Failure> {
+    write_files(&[file.data(&text(&stamped(concise(scenario, shrunk))))])
 }
 
 /// Describes a shrunk run as JSON, with the scenario that repeats it.

@@ -2,17 +2,16 @@
 //!
 //! Each file is first written under a temporary name in the same folder, and renamed when it is complete. So neither a
 //! full disk nor another process can leave half a file. If several files belong together, they are renamed only after
-//! all of them are complete, so a failure does not mix old and new files. The rest depends on what exists at the path:
-//!
-//! | at the path | result |
-//! |---|---|
-//! | nothing | the file is created |
-//! | a regular file | it is replaced and keeps its permissions; a write-protected file is refused |
-//! | a FIFO or a character device, also through a link (`/dev/stdout`, `/dev/fd/63`) | it receives the data directly |
-//! | a link to a regular file, to a folder or to nothing | refused: use the path of the file itself |
-//! | a folder, a block device or a socket | refused |
+//! all of them are complete, so a failure does not mix old and new files.
 
-use crate::shared::output::{Failure, plain};
+mod destination;
+mod kind;
+
+pub(crate) use destination::{Destination, claim, protect};
+pub(crate) use kind::{Format, Kind};
+
+use crate::shared::output::Failure;
+use destination::Found;
 use splitbrain_core::spec::escape;
 use std::collections::BTreeSet;
 use std::fs::{self, FileType, Metadata, OpenOptions, Permissions};
@@ -48,103 +47,86 @@ pub(crate) fn outside(path: &Path) -> PathBuf {
     }
 }
 
-/// A file to write, with its path and content.
-pub(crate) struct NewFile {
-    path: PathBuf,
+/// A file to write, with its content.
+pub(crate) struct NewFile<'d> {
+    destination: &'d Destination,
     bytes: Vec<u8>,
 }
 
-impl NewFile {
+impl Destination {
     /// Creates a text file for people.
-    pub fn text(path: PathBuf, text: &str) -> Self {
-        Self::bytes(path, escape::lines(text).as_bytes())
+    pub fn text(&self, text: &str) -> NewFile<'_> {
+        self.bytes(escape::lines(text).as_bytes())
     }
 
     /// Creates a file with JSON or EDN.
-    pub fn data(path: PathBuf, text: &str) -> Self {
-        Self::bytes(path, escape::data(text).as_bytes())
+    pub fn data(&self, text: &str) -> NewFile<'_> {
+        self.bytes(escape::data(text).as_bytes())
     }
 
     /// Creates a file with exactly these bytes.
-    pub fn bytes(path: PathBuf, bytes: &[u8]) -> Self {
-        NewFile { path, bytes: bytes.to_vec() }
+    pub fn bytes(&self, bytes: &[u8]) -> NewFile<'_> {
+        NewFile { destination: self, bytes: bytes.to_vec() }
     }
 }
 
 /// Writes several files that belong together. If one of them cannot be prepared, none is replaced.
 pub(crate) fn write_files(files: &[NewFile]) -> Result<(), Failure> {
-    let places: Vec<PathBuf> = files.iter().map(|file| outside(&file.path)).collect();
-    let prepared = files.iter().zip(&places);
-    let prepared = prepared.map(|(file, place)| prepare(place, &file.bytes).map_err(|why| failed(&file.path, &why)));
-    for (file, prepared) in files.iter().zip(prepared.collect::<Result<Vec<_>, _>>()?) {
-        prepared.put(false).map_err(|why| failed(&file.path, &why))?;
+    let prepared = files.iter().map(|file| file.prepare().map_err(|why| file.destination.failed(&why)));
+    let mut prepared = Vec::from_iter(files.iter().zip(prepared.collect::<Result<Vec<_>, _>>()?));
+
+    // A stream can still fail, so it comes before the first file is replaced.
+    let streams = Vec::from_iter(prepared.extract_if(.., |(_, it)| matches!(it, Prepared::Stream)));
+    for (file, prepared) in streams.into_iter().chain(prepared) {
+        file.put(prepared).map_err(|why| file.destination.failed(&why))?;
     }
     Ok(())
 }
 
-fn failed(path: &Path, why: &io::Error) -> Failure {
-    Failure::Bad(format!("{} cannot be written: {}", path.display(), plain(why)))
-}
-
 /// Writes a file that must not exist yet.
 pub(crate) fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
-    if let Ok(found) = fs::symlink_metadata(path)
-        && !is_stream(path, &found)
-    {
-        return Err(Failure::Bad(format!("{} already exists; not overwriting", path.display())));
-    }
-    let written = prepare(path, escape::data(text).as_bytes()).and_then(|prepared| prepared.put(true));
-    written.map_err(|why| failed(path, &why))
+    write_files(&[claim(path, Kind::New)?.data(text)])
 }
 
-/// Data that is ready to appear at a path.
-struct Prepared<'a> {
-    path: &'a Path,
-    what: Content<'a>,
+/// Writes a file that the user may edit. The same command may run again, but it must not undo those edits.
+pub(crate) fn write_template(path: &Path, text: &str) -> Result<(), Failure> {
+    write_files(&[claim(path, Kind::template(text))?.data(text)])
 }
 
-enum Content<'a> {
+/// Data that is ready to appear at its destination.
+enum Prepared {
     /// A complete temporary file.
     File(Temporary),
-    /// Bytes for a stream.
-    Stream(&'a [u8]),
+    /// A stream takes the bytes directly.
+    Stream,
 }
 
-/// Writes a temporary file next to `path`, unless a stream is there.
-fn prepare<'a>(path: &'a Path, bytes: &'a [u8]) -> io::Result<Prepared<'a>> {
-    let refused = |why: &str| Err(io::Error::new(ErrorKind::InvalidInput, why));
-    if path == Path::new("-") {
-        return refused("`-` is not a file: use /dev/stdout, or ./- for a file of this name");
-    }
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let found = match fs::symlink_metadata(path) {
-        Ok(found) => Some(found),
-        Err(error) if error.kind() == ErrorKind::NotFound => None,
-        Err(error) => return Err(error),
-    };
-    match &found {
-        Some(found) if is_stream(path, found) => return Ok(Prepared { path, what: Content::Stream(bytes) }),
-        Some(found) if found.is_symlink() => {
-            return refused("it is a symbolic link, and would be replaced; name the file that it leads to");
+impl NewFile<'_> {
+    /// Writes a temporary file next to the destination, unless a stream is there.
+    fn prepare(&self) -> io::Result<Prepared> {
+        let folder = outside(folder_of(self.destination.path()));
+        let temporary = |permissions| {
+            let mut file = Temporary::within(&folder)?;
+            file.write(&self.bytes, permissions).map(|()| file)
+        };
+        match self.destination.look()? {
+            Found::Stream => Ok(Prepared::Stream),
+            Found::File(permissions) => temporary(Some(permissions)).map(Prepared::File),
+            Found::Nothing => {
+                fs::create_dir_all(&folder)?;
+                temporary(None).map(Prepared::File)
+            }
+            Found::Folder => unreachable!("a file is not written to the claim of a folder"),
         }
-        Some(found) if found.is_dir() => return refused("it is a directory"),
-        Some(found) if !found.is_file() => return refused("it is not a regular file"),
-        Some(found) if found.permissions().readonly() => return refused("it is write-protected"),
-        Some(_) => {}
-        None => create_folder(folder)?,
     }
-    let mut file = Temporary::within(folder)?;
-    file.write(bytes, found.as_ref().map(Metadata::permissions))?;
-    Ok(Prepared { path, what: Content::File(file) })
-}
 
-impl Prepared<'_> {
-    /// Renames the temporary file, or writes to the stream. With `fresh`, no file may exist at the path.
-    fn put(self, fresh: bool) -> io::Result<()> {
-        match self.what {
-            Content::File(file) => file.rename(self.path, fresh),
-            Content::Stream(bytes) => {
-                let written = OpenOptions::new().write(true).open(self.path).and_then(|mut to| to.write_all(bytes));
+    /// Renames the temporary file, or writes to the stream.
+    fn put(&self, prepared: Prepared) -> io::Result<()> {
+        let place = outside(self.destination.path());
+        match prepared {
+            Prepared::File(file) => file.rename(&place, self.destination.must_be_new()),
+            Prepared::Stream => {
+                let written = OpenOptions::new().write(true).open(place).and_then(|mut to| to.write_all(&self.bytes));
                 // A reader that closes the stream early is not an error.
                 written.or_else(|why| if why.kind() == ErrorKind::BrokenPipe { Ok(()) } else { Err(why) })
             }
@@ -152,17 +134,8 @@ impl Prepared<'_> {
     }
 }
 
-/// Creates a folder and its parents.
-pub(crate) fn make_folder(folder: &Path) -> Result<(), Failure> {
-    create_folder(folder).map_err(|why| failed(folder, &why))
-}
-
-/// Creates a folder and its parents. If a file is in the way, the error names it.
-fn create_folder(folder: &Path) -> io::Result<()> {
-    fs::create_dir_all(folder).map_err(|error| match folder.ancestors().find(|part| part.exists() && !part.is_dir()) {
-        Some(file) => io::Error::new(error.kind(), format!("{} is not a directory", file.display())),
-        None => error,
-    })
+fn folder_of(file: &Path) -> &Path {
+    file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 /// A temporary file. It is removed when it is dropped or when the program is interrupted.

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const FIRST_NAMED: u64 = 1_000_000;
 
 /// The fields of Jepsen and splitbrain that no checker needs.
-pub(super) const UNNEEDED: [&str; 4] = ["node", "exception", "request", "consistency"];
+pub(super) const UNNEEDED: [&str; 5] = ["node", "exception", "request", "consistency", "simulator"];
 
 /// What a reader has noticed besides the events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

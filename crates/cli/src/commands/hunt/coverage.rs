@@ -3,7 +3,7 @@
 use crate::shared::files::on_disk;
 use crate::shared::open::Opened;
 use crate::shared::output::{Failure, plain, say};
-use crate::shared::write::{NewFile, write_files};
+use crate::shared::write::{Format, Kind, claim, write_files};
 use crate::shared::{executables, read};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Digest;
@@ -59,6 +59,8 @@ impl CoverageFile {
 
         let content = if on_disk(&path) { content(&path, &header) } else { Ok(Covered::default()) };
         if let Err(why) = &content {
+            // Only a file of ours may be moved aside.
+            claim(&path, Format::Coverage)?;
             say(&format!("warning: {}: {why}; the coverage starts afresh, and known failures stay", path.display()));
         }
         let build = format!("{:032x}", Digest::of(&executables::hashes(&*opened.ready)));
@@ -89,7 +91,7 @@ impl CoverageFile {
 
         let text = serde_json::to_string(&Whole { header: &self.header, body: Body { covered } });
         let text = text.map_err(|error| Failure::Internal(error.to_string()))?;
-        write_files(&[NewFile::data(self.path.clone(), &format!("{text}\n"))])
+        write_files(&[claim(&self.path, Kind::Update)?.data(&format!("{text}\n"))])
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::args::HuntArgs;
 use crate::shared::control::Searcher;
-use crate::shared::failures::{self, kind_of, of_found, of_known, store, write};
+use crate::shared::failures::{self, kind_of, of_found, of_known, store, update};
 use crate::shared::host::changed_files;
 use crate::shared::open::Opened;
 use crate::shared::output::Failure;
@@ -36,10 +36,11 @@ impl<'a> Known<'a> {
     }
 
     /// Writes the files of the failures that are new. A hunt can end at any time.
-    pub fn record(&mut self, hunt: &Hunt) {
+    pub fn record(&mut self, hunt: &Hunt, opened: &Opened) {
         let Some(folder) = self.folder else { return };
         for found in &hunt.found[self.stored.len()..] {
-            let stored = of_found(found).and_then(|file| file.map(|file| store(folder, &file)).transpose());
+            let stored = of_found(opened, found)
+                .and_then(|file| file.map(|file| store(folder, &file, opened.entry)).transpose());
             let stored = self.noted(stored).flatten();
             self.stored.push(stored);
         }
@@ -56,7 +57,7 @@ impl<'a> Known<'a> {
 
     /// Measures the control of each new failure, and the rates of the others. Returns the file of each failure.
     pub fn settle(&mut self, hunt: &Hunt, opened: &Opened, searcher: Searcher) -> Vec<Option<Filed>> {
-        self.record(hunt);
+        self.record(hunt, opened);
         let stored = std::mem::take(&mut self.stored);
         let paths = Vec::from_iter(stored.iter().map(|it| it.as_ref().map(|(filed, _)| filed.path.clone())));
 
@@ -71,7 +72,7 @@ impl<'a> Known<'a> {
 
             let mut changed = FailureFile { hunted: file.hunted.or(Some(hunted)), ..file.clone() };
             match filed.standing {
-                Standing::New => changed.control = searcher.first_control(opened, &file),
+                Standing::New => changed.control = searcher.first_control(opened.entry, &file),
                 Standing::Ongoing | Standing::Accepted
                     if let Some(rise) = rise(&file, hunted, opened.entry, searcher) =>
                 {
@@ -80,7 +81,7 @@ impl<'a> Known<'a> {
                 _ => {}
             }
             if changed != file {
-                self.noted(write(filed.path.clone(), &changed));
+                self.noted(update(&filed.path, &changed));
             }
             all.push(self.judged(filed));
         }
@@ -114,6 +115,10 @@ fn rise(file: &FailureFile, hunted: Rate, entry: &Entry, searcher: Searcher) -> 
 
     // A hunt turns away from a frequent failure, so its own count can hide a rise. Only an edit changes the control.
     let earlier = file.control.as_ref().map(|control| control.unanchored.unwrap_or(control.rate))?;
+    // An interrupt has left a control with only its places.
+    if earlier.seeds == 0 {
+        return None;
+    }
     if file.host.as_ref().is_some_and(|recorded| changed_files(recorded).is_empty()) {
         return None;
     }

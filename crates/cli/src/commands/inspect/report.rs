@@ -1,6 +1,5 @@
 //! The texts of an inspection.
 
-use crate::shared::write::NewFile;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::inspection::{Core, Findings, Point};
 use splitbrain_core::spec::escape::{QUOTE, joined};
@@ -12,7 +11,7 @@ use std::path::Path;
 
 /// The number of frames and of unsynced changes that the report shows. The files have all.
 const SHOWN: usize = 10;
-const STACKS: &str = "stacks.txt";
+pub(super) const STACKS: &str = "stacks.txt";
 
 fn point(Point { time, step }: Point) -> String {
     format!("step {}, at {}s", number(step), seconds(time))
@@ -94,7 +93,7 @@ fn debugger(core: &Core, folder: &Path) -> String {
 }
 
 /// Returns the file with the stacks of a node, if it has any process.
-pub(super) fn stacks(node: NodeId, findings: &Findings, folder: &Path) -> Option<NewFile> {
+pub(super) fn stacks(node: NodeId, findings: &Findings) -> Option<String> {
     let mut lines = Vec::new();
     for core in cores_of(node, findings) {
         lines.push(format!("{} {}", if core.is_driver { "driver" } else { "process" }, heading(core)));
@@ -102,7 +101,7 @@ pub(super) fn stacks(node: NodeId, findings: &Findings, folder: &Path) -> Option
             lines.push(format!("{}{line}", if place == 0 { "  " } else { "    " }));
         }
     }
-    (!lines.is_empty()).then(|| NewFile::text(folder.join(node.to_string()).join(STACKS), &joined(lines)))
+    (!lines.is_empty()).then(|| joined(lines))
 }
 
 /// Standard output belongs to the command.

@@ -2,7 +2,7 @@
 
 use crate::shared::catalog::Catalog;
 use crate::shared::output::{Failure, print};
-use crate::shared::write::write_new;
+use crate::shared::write::{Kind, claim, write_new};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::run::{program, quoted_path};
 use std::path::{Path, PathBuf};
@@ -25,7 +25,8 @@ pub(crate) fn write(
         files.push(if path == SCENARIO { (scenario.clone(), change(text)?) } else { (folder.join(path), text.into()) });
     }
     for (place, (path, _)) in files.iter().enumerate() {
-        if path.symlink_metadata().is_ok() || files[..place].iter().any(|(other, _)| other == path) {
+        claim(path, Kind::New)?;
+        if files[..place].iter().any(|(other, _)| other == path) {
             return Err(Failure::Bad(format!("{} already exists: name another folder with --out", path.display())));
         }
     }

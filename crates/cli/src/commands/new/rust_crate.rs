@@ -1,7 +1,7 @@
 //! `new --crate`: writes a Rust crate, by default with a small protocol and its tests.
 
 use crate::shared::output::{Failure, print};
-use crate::shared::write::write_new;
+use crate::shared::write::{Kind, claim, write_new};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::run::quoted_path;
 use std::path::{Path, PathBuf};
@@ -24,9 +24,7 @@ impl<'a> NewCrate<'a> {
     pub fn at(folder: &'a str, source: Option<&Path>) -> Result<Self, Failure> {
         let path = Path::new(folder);
         let name = name_of(path)?;
-        if path.symlink_metadata().is_ok() && !path.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
-            return Err(Failure::Bad(format!("{folder} already exists: expected a new or an empty folder")));
-        }
+        claim(path, Kind::NewFolder)?;
 
         let repository = match source {
             Some(source) => Some(repository(source).ok_or_else(|| no_repository(source))?),

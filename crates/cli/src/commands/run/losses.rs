@@ -2,6 +2,7 @@
 
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::interrupt;
 use splitbrain_scenario::{Finished, RunOptions, Runnable};
 
 /// Adds the number of lost writes to a run, as a chart counts it. That repeats the seed and continues it after its
@@ -16,6 +17,10 @@ pub(crate) fn count_losses(ready: &dyn Runnable, seed: u64, finished: &mut Finis
     }
 
     let whole = ready.run_with(seed, RunOptions { counts_losses: true, ..RunOptions::default() });
+    // An interrupted run has counted only a part.
+    if interrupt::is_set() {
+        return None;
+    }
     let (_, lost) = *whole.summary.counted.iter().find(|(name, _)| *name == LOST_WRITES)?;
     match summary.counted.iter_mut().find(|(name, _)| *name == LOST_WRITES) {
         Some((_, so_far)) => *so_far = lost,
