@@ -10,6 +10,7 @@ mod links;
 mod old_names;
 mod options;
 mod release;
+mod release_077ffa20;
 mod transcript;
 
 mod release_9de6826a {
