@@ -36,21 +36,16 @@ fn output_has_one_way_out() {
         // These files belong to a simulated machine, or to the emptied folder of an inspection.
         (
             "File::create",
-            &[
-                "crates/supervisor/src/journal/restore.rs",
-                "crates/supervisor/src/snapshot/trees.rs",
-                "crates/supervisor/src/core_file.rs",
-                NAMESPACE,
-                UNPACK,
-            ],
+            &["crates/supervisor/src/journal/restore.rs", "crates/supervisor/src/snapshot/trees.rs", NAMESPACE, UNPACK],
         ),
-        // Results that resume are appended to their files.
+        // Results that resume are appended to their files, and a core file has its own mode.
         (
             "OpenOptions",
             &[
                 "crates/cli/src/shared/write.rs",
                 "crates/experiment/src/resume.rs",
                 "crates/results/src/writer.rs",
+                "crates/supervisor/src/core_file.rs",
                 UNPACK,
             ],
         ),

@@ -12,10 +12,10 @@ use elf::abi::{PF_R, PF_W, PF_X, PT_LOAD, PT_NOTE};
 use nix::sys::ptrace::{self, regset};
 use nix::unistd::Pid;
 use splitbrain_kernel::files::PAGE;
-use std::fs::{self, File};
+use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::ops::Range;
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::Path;
 
 const HEADER: u64 = 64;
@@ -25,7 +25,10 @@ const BATCH: u64 = 512;
 
 /// The first thread is the one that has got the signal, unless that is 0.
 pub fn write(path: &Path, threads: &[Pid], signal: i32) -> io::Result<()> {
-    let (first, file) = (threads[0], File::create(path)?);
+    // The memory can hold whatever the program has read, so only the owner may see it.
+    let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
+    let first = threads[0];
+
     // The number of segments has 16 bits.
     let mappings: Vec<Mapping> =
         Mapping::all(first).into_iter().filter(|one| one.is_readable).take(0xfffe - 1).collect();

@@ -10,7 +10,7 @@ pub use saved::SavedJournal;
 
 use crate::paths::{Entry, path_of};
 use nix::fcntl::readlinkat;
-use nix::libc::{S_IFDIR, S_IFIFO, S_IFLNK, S_IFMT, S_IFREG};
+use nix::libc::{S_IFDIR, S_IFLNK, S_IFMT, S_IFREG};
 use nix::sys::stat::fstat;
 use nix::unistd::{Whence, lseek};
 use splitbrain_core::node::Digest;
@@ -75,10 +75,6 @@ impl Journal {
 
     pub fn find(&mut self, real: u64) -> Option<&mut Known> {
         self.files.get_mut(&real)
-    }
-
-    pub fn has_fifo(&self) -> bool {
-        self.files.values().flat_map(|known| &known.attributes).any(|attributes| attributes.mode & S_IFMT == S_IFIFO)
     }
 
     /// Returns the path of a file for a report.

@@ -35,7 +35,6 @@ use std::io::{self, PipeReader, PipeWriter, Read};
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 use std::os::unix::net::UnixListener;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
@@ -127,8 +126,6 @@ pub struct Machine {
     times: Mutex<FileTimes>,
     /// The first program to read it draws it.
     pub(crate) boot_id: OnceLock<String>,
-    /// Whether a named pipe has ever been among its own files.
-    pub(crate) has_fifos: AtomicBool,
     /// The entries of the host's private folders that stay visible.
     kept: OnceLock<SortedSet<PathBuf>>,
 }
@@ -140,6 +137,10 @@ pub struct Devices {
     pub proc: u64,
     /// That of the working directory.
     pub data: u64,
+    /// That of its pseudoterminals.
+    pub terminals: u64,
+    /// That of all pipes without a name.
+    pub pipes: u64,
 }
 
 impl Devices {
@@ -204,14 +205,18 @@ impl Machine {
         let inspect = || -> nix::Result<_> {
             ptrace::setoptions(init.0, Trace::PTRACE_O_EXITKILL | Trace::PTRACE_O_TRACEFORK)?;
             fcntl(&input.1, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
-            let [report, proc, data] =
-                [REPORT_FILE, "/proc", WORKING_DIRECTORY].map(|path| stat(&inside(init.0, path)));
+            let [report, proc, data, terminals] =
+                [REPORT_FILE, "/proc", WORKING_DIRECTORY, "/dev/pts"].map(|path| stat(&inside(init.0, path)));
             let files =
                 [(fstat(&stdout.0)?, Channel::Out), (fstat(&stderr.0)?, Channel::Error), (report?, Channel::Report)];
-            Ok((
-                files.map(|(file, channel)| (file.into(), channel)),
-                Devices { private: report?.st_dev, proc: proc?.st_dev, data: data?.st_dev },
-            ))
+            let devices = Devices {
+                private: report?.st_dev,
+                proc: proc?.st_dev,
+                data: data?.st_dev,
+                terminals: terminals?.st_dev,
+                pipes: fstat(&stdout.0)?.st_dev,
+            };
+            Ok((files.map(|(file, channel)| (file.into(), channel)), devices))
         };
         let (outputs, devices) = inspect().map_err(StartError::of_tracing)?;
         let pairing = UnixListener::bind(inside(init.0, PAIRING_SOCKET));
@@ -230,7 +235,6 @@ impl Machine {
             journal: Mutex::default(),
             times: Mutex::default(),
             boot_id: OnceLock::new(),
-            has_fifos: AtomicBool::new(false),
             kept: OnceLock::new(),
         })
     }
@@ -254,9 +258,7 @@ impl Machine {
 
     fn write_files(&self, files: &Tree) -> Result<Journal, StartError> {
         let journal = Journal::restore(&self.path(WORKING_DIRECTORY), files, &mut self.times());
-        let journal = journal.map_err(|error| StartError::System(format!("its files cannot be written: {error}")))?;
-        self.has_fifos.fetch_or(journal.has_fifo(), Ordering::Relaxed);
-        Ok(journal)
+        journal.map_err(|error| StartError::System(format!("its files cannot be written: {error}")))
     }
 
     pub(crate) fn journal(&self) -> MutexGuard<'_, Option<Journal>> {

@@ -55,6 +55,12 @@ pub fn trap_time_stamps() -> nix::Result<()> {
     plain(libc::SYS_prctl, [libc::PR_SET_TSC as usize, libc::PR_TSC_SIGSEGV as usize, 0]).map(drop)
 }
 
+/// Takes the right to look into more privileged processes from all programs that this process executes.
+pub fn forbid_tracing() -> nix::Result<()> {
+    const CAP_SYS_PTRACE: usize = 19;
+    plain(libc::SYS_prctl, [libc::PR_CAPBSET_DROP as usize, CAP_SYS_PTRACE, 0]).map(drop)
+}
+
 /// Makes a mount and all below it read-only.
 pub fn make_read_only(path: &CStr) -> nix::Result<()> {
     let attributes: [u64; 4] = [libc::MOUNT_ATTR_RDONLY, 0, 0, 0];

@@ -356,5 +356,7 @@ fn a_machine_that_another_thread_creates_keeps_no_pipe_open() {
 
 #[path = "supervisor/file_systems.rs"]
 mod file_systems;
+#[path = "supervisor/isolation.rs"]
+mod isolation;
 #[path = "supervisor/snapshots.rs"]
 mod snapshots;

@@ -5,14 +5,14 @@
 
 use super::call::{Action, After, Call, Handled};
 use crate::descriptor::Descriptor;
-use crate::machine::{Identity, Machine};
-use crate::paths::{Named, path_of};
+use crate::machine::Identity;
+use crate::paths::path_of;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Reason};
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
-use nix::libc::{self, S_IFIFO, S_IFMT};
-use nix::sys::stat::{Mode, fstat};
+use nix::libc;
+use nix::sys::stat::Mode;
 use nix::unistd::read;
 use std::os::fd::OwnedFd;
 use std::rc::Rc;
@@ -35,19 +35,8 @@ fn has_other_end(fifo: &OwnedFd, access: OFlag) -> nix::Result<bool> {
 }
 
 /// Returns `None` if the kernel can execute the call like any other `open`.
-pub fn open_fifo(tasks: &mut Tasks, machine: &Machine, call: &Call, named: &Named, flags: i32) -> Option<Handled> {
-    if let Some(bridge) = tasks.threads[call.index].held.take() {
-        return Some(Ok(Action::Run(After::Fifo(bridge))));
-    }
-
-    let handle = named.open(flags & libc::O_NOFOLLOW == 0).ok()?;
-    let status = fstat(&handle).ok()?;
-    let is_named_pipe = status.st_mode & S_IFMT == S_IFIFO && machine.devices.own(status.into());
-    if !is_named_pipe || flags & (libc::O_PATH | libc::O_EXCL | libc::O_DIRECTORY) != 0 {
-        return None;
-    }
-
-    let (fifo, access) = (Identity::from(status), OFlag::from_bits_retain(flags & libc::O_ACCMODE));
+pub fn open_fifo(tasks: &mut Tasks, call: &Call, handle: &OwnedFd, fifo: Identity, flags: i32) -> Option<Handled> {
+    let access = OFlag::from_bits_retain(flags & libc::O_ACCMODE);
     let is_partner = |index: &usize| match tasks.threads[*index].blocker() {
         Some(&Blocker::Fifo { fifo: awaited, access: own }) => awaited == fifo && own != access,
         _ => false,
@@ -56,11 +45,11 @@ pub fn open_fifo(tasks: &mut Tasks, machine: &Machine, call: &Call, named: &Name
 
     if partners.is_empty() {
         let may_wait = access != OFlag::O_RDWR && flags & libc::O_NONBLOCK == 0;
-        let waits = may_wait && !has_other_end(&handle, access).ok()?;
+        let waits = may_wait && !has_other_end(handle, access).ok()?;
         return waits.then(|| call.wait(Blocker::Fifo { fifo, access }));
     }
 
-    let bridge = Rc::new(Descriptor::Stream(reopen(&handle, OFlag::O_RDWR).ok()?));
+    let bridge = Rc::new(Descriptor::Stream(reopen(handle, OFlag::O_RDWR).ok()?));
     for partner in partners {
         tasks.threads[partner].held = Some(bridge.clone());
         tasks.threads[partner].wake(Reason::Event);

@@ -1,12 +1,13 @@
 //! Opening, closing and duplicating descriptors.
 
 use super::call::{Action, After, Call, Handled, RUN};
-use super::{fifo, sockets};
+use super::{fifo, opening, sockets};
 use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::Blocker;
+use nix::errno::Errno;
 use nix::libc::{self, CLOSE_RANGE_CLOEXEC, F_DUPFD, F_DUPFD_CLOEXEC, O_ACCMODE, O_CREAT, O_TRUNC, O_WRONLY};
-use std::sync::atomic::Ordering::Relaxed;
+use nix::sys::stat::fstat;
 
 pub fn open(program: &mut Program, call: &Call) -> Handled {
     let (path, flags) = match (call.number, call.arguments) {
@@ -17,11 +18,20 @@ pub fn open(program: &mut Program, call: &Call) -> Handled {
 
     program.files.has_direct_io |= flags & libc::O_DIRECT != 0;
 
-    // Finding the file costs as much as opening it, and most machines never have a named pipe.
-    if program.machine.has_fifos.load(Relaxed) {
-        let has_folder = matches!(call.number, libc::SYS_openat | libc::SYS_openat2);
-        let named = if has_folder { call.path_at(0) } else { call.path(0) };
-        if let Some(handled) = fifo::open_fifo(&mut program.tasks, &program.machine, call, &named, flags) {
+    // The thread has waited for the other end of a named pipe, which has come.
+    if let Some(bridge) = program.tasks.threads[call.index].held.take() {
+        return Ok(Action::Run(After::Fifo(bridge)));
+    }
+
+    if let Some(handle) = opening::target(&mut program.tasks, call, flags)? {
+        let (status, devices) = (fstat(&handle)?, &program.machine.devices);
+        if opening::leads_outside(&status, devices) {
+            return Err(Errno::EACCES);
+        }
+
+        let is_named_pipe = status.st_mode & libc::S_IFMT == libc::S_IFIFO && devices.own(status.into());
+        if is_named_pipe && let Some(handled) = fifo::open_fifo(&mut program.tasks, call, &handle, status.into(), flags)
+        {
             return handled;
         }
     }

@@ -19,6 +19,7 @@ mod inputs;
 mod io;
 mod locks;
 mod names;
+mod opening;
 mod poll;
 mod processes;
 mod renewal;

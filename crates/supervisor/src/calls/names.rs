@@ -13,7 +13,6 @@ use nix::libc::{self, AT_FDCWD, AT_SYMLINK_NOFOLLOW};
 use nix::sys::stat::{FileStat, fstat};
 use std::os::fd::OwnedFd;
 use std::path::PathBuf;
-use std::sync::atomic::Ordering::Relaxed;
 
 impl Call {
     /// Returns the path in the argument with this index.
@@ -107,7 +106,6 @@ pub fn names_changed(program: &mut Program, entries: &[Entry]) {
         program.machine.times().modify(entry.directory, now);
         if let Some(Ok(status)) = entry.open().map(fstat) {
             program.machine.times().change(status.into(), now);
-            program.machine.has_fifos.fetch_or(status.st_mode & libc::S_IFMT == libc::S_IFIFO, Relaxed);
         }
     }
     disk::report(program, entries[0].directory, now, |journal| journal.renamed(entries));

@@ -156,6 +156,8 @@ impl Plan {
         }
         personality::set(Persona::ADDR_NO_RANDOMIZE)?;
         sys::trap_time_stamps()?;
+        // A program that runs as root could otherwise read splitbrain's own variables and memory in `/proc/1`.
+        sys::forbid_tracing()?;
         seccompiler::apply_filter(&self.filter).map_err(|_| Errno::last())?;
 
         match sys::execute(command, environment) {

@@ -4,14 +4,12 @@ use super::{Devices, Identity, Machine, WORKING_DIRECTORY};
 use crate::journal::{Journal, SavedJournal};
 use crate::times::FileTimes;
 use std::io;
-use std::sync::atomic::Ordering;
 
 pub struct SavedMachine {
     devices: Devices,
     journal: Option<SavedJournal>,
     times: FileTimes,
     boot_id: Option<String>,
-    has_fifos: bool,
 }
 
 impl Machine {
@@ -21,7 +19,6 @@ impl Machine {
             journal: self.journal().as_ref().map(Journal::save),
             times: self.times().clone(),
             boot_id: self.boot_id.get().cloned(),
-            has_fifos: self.has_fifos.load(Ordering::Relaxed),
         }
     }
 
@@ -30,13 +27,12 @@ impl Machine {
         *self.journal() = saved.journal.as_ref().map(|it| it.open(&self.path(WORKING_DIRECTORY))).transpose()?;
         *self.times() = saved.times.moved(|file| self.moved(file, saved));
         saved.boot_id.iter().for_each(|id| _ = self.boot_id.set(id.clone()));
-        self.has_fifos.store(saved.has_fifos, Ordering::Relaxed);
         Ok(())
     }
 
     /// Returns the identity that a file of the saved machine has on this one.
     pub(crate) fn moved(&self, file: Identity, saved: &SavedMachine) -> Identity {
-        let all = |Devices { private, proc, data }| [private, proc, data];
+        let all = |Devices { private, proc, data, .. }| [private, proc, data];
         let index = all(saved.devices).iter().position(|device| *device == file.device);
         Identity { device: index.map_or(file.device, |index| all(self.devices)[index]), ..file }
     }
