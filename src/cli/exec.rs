@@ -15,6 +15,7 @@ use std::ops::RangeInclusive;
 const AFTER_HELP: &str = "Examples:
   splitbrain exec -- python3 -m unittest
   splitbrain exec --seeds 0..100 -- ./queue.test
+  splitbrain exec -- env RUST_LOG=debug ./queue.test
   splitbrain exec --hunt --check './store verify' -- ./store fill
 
 Exit codes: that of the program, or 128 plus its signal. With a line that starts with `error:`, 1 if an assertion of \
@@ -26,7 +27,7 @@ power failure, 2 if a command fails without one, 4 if one cannot be simulated, a
 ///
 /// The seed decides the order of its threads and its random numbers, and its sleeps take no real time. It starts in the
 /// current directory, whose files it can read. What it creates there or in /tmp is gone afterwards. It has no network
-/// but its own.
+/// but its own, and inherits only a few variables, such as `PATH`. Pass others with `env`.
 #[derive(Parser)]
 #[command(name = "exec", after_help = AFTER_HELP)]
 struct Options {

@@ -11,13 +11,13 @@ use serde_json::{Value, json};
 use std::io::Write;
 use std::path::Path;
 
-/// It answers with the word in a module and with the variable `TZ`, unless that word is `right` or `CALM` is set.
+/// It answers with the word in a module and with the variable `LANG`, unless that word is `right` or `CALM` is set.
 const ECHO: &str = r#"
 import json, os, sys, word
 for line in sys.stdin:
     m = json.loads(line); b = m["body"]
     if b["type"] == "echo" and word.WORD != "right" and "CALM" not in os.environ:
-        b["echo"] = word.WORD + os.environ.get("TZ", "")
+        b["echo"] = word.WORD + os.environ.get("LANG", "")
     b.update(type=b["type"] + "_ok", in_reply_to=b.pop("msg_id"))
     print(json.dumps({"src": m["dest"], "dest": m["src"], "body": b}), flush=True)
 "#;
@@ -49,19 +49,29 @@ fn echo(name: &str, variables: &[(&str, &str)]) -> (Project, Value) {
 #[test]
 #[ignore = "needs Python and namespaces"]
 fn a_failure_file_has_no_secret_and_restores_its_variables() {
-    let (project, file) = echo("variables", &[("TZ", "Asia/Tokyo"), ("TOKEN", "hunter2")]);
-    assert!(!file.to_string().contains("hunter2"));
-    assert_eq!(
-        (&file["host"]["variables"]["TZ"], &file["host"]["other_variables"]),
-        (&json!("Asia/Tokyo"), &json!(["TOKEN"]))
-    );
+    let (project, file) = echo("variables", &[("LANG", "ja_JP"), ("TOKEN", "hunter2")]);
+    assert!(!file.to_string().contains("hunter2") && !file.to_string().contains("TOKEN"));
+    assert_eq!(file["host"]["variables"]["LANG"], "ja_JP");
 
     // Each of these would change the run, and the last one would hide the failure.
-    for variables in [&[][..], &[("TZ", "UTC")], &[("TOKEN", "other"), ("CALM", "yes")]] {
+    for variables in [&[][..], &[("LANG", "C")], &[("TOKEN", "other"), ("CALM", "yes")]] {
         let replayed = with(&project, variables, "replay found.json --json");
         assert_eq!((replayed.code, &replayed.json()[0]["digest"]), (1, &file["digest"]), "{}", replayed.out);
         assert_eq!(with(&project, variables, "run found.json --json").json()["digest"], file["digest"]);
     }
+}
+
+#[test]
+#[ignore = "needs Python and namespaces"]
+fn a_recorded_variable_is_restored_even_if_programs_no_longer_inherit_it() {
+    let (project, mut file) = echo("older", &[]);
+    file["host"]["variables"]["PYTHONHOME"] = json!("/recorded");
+    file["host"]["other_variables"] = json!(["TOKEN"]);
+    std::fs::write(project.0.join("found.json"), file.to_string()).unwrap();
+
+    let resolved = with(&project, &[("PYTHONHOME", "/recorded")], "validate found.json --resolved").json();
+    assert_eq!(resolved["config"]["host"]["variables"]["PYTHONHOME"], "/recorded");
+    assert!(with(&project, &[], "trace found.json").out.contains("PYTHONHOME = '/recorded'"));
 }
 
 #[test]
@@ -73,7 +83,7 @@ fn replay_names_what_differs_and_tests_the_programs_of_today() {
 
     shell(&project, "echo 'WORD = \"worse\"' >old/word.py");
     let replayed = with(&project, &[], "replay found.json --json").json();
-    let expected = ["`./old/word.py` differs from the recorded file", "these variables are not set: `TOKEN`"];
+    let expected = ["`./old/word.py` differs from the recorded file"];
     assert_eq!((&replayed[0]["answer"], &replayed[0]["differences"]), (&json!("still fails"), &json!(expected)));
 
     // The recorded path still leads to the wrong module, but the user has a fixed one elsewhere.
@@ -85,15 +95,16 @@ fn replay_names_what_differs_and_tests_the_programs_of_today() {
 #[test]
 #[ignore = "needs Python and namespaces"]
 fn a_failure_that_goes_without_a_change_is_not_fixed() {
-    // Only the name of this variable is known, so the file cannot restore its value.
-    let (project, _) = echo("unchanged", &[("TOKEN", "hunter2")]);
-    let script = ECHO.replace("\"CALM\" not in os.environ", "os.environ['TOKEN'] == 'hunter2'");
-    std::fs::write(project.0.join("echo.py"), script).unwrap();
+    // A failure file does not record the files that a program has missed.
+    let (project, _) = echo("unchanged", &[]);
+    let is_absent = format!("not os.path.exists('{}/calm')", project.0.display());
+    std::fs::write(project.0.join("echo.py"), ECHO.replace("\"CALM\" not in os.environ", &is_absent)).unwrap();
     let modules = project.0.join("old");
-    let first = [("PYTHONPATH", modules.to_str().unwrap()), ("TOKEN", "hunter2")];
+    let first = [("PYTHONPATH", modules.to_str().unwrap())];
     assert_eq!(with(&project, &first, "sweep s.json --seeds 0..1 --failures g").code, 1);
 
-    let replayed = with(&project, &[("TOKEN", "other")], "replay g --search 1");
+    shell(&project, "touch calm");
+    let replayed = with(&project, &[], "replay g --search 1");
     assert!(replayed.code == 4 && replayed.out.contains("no program has changed"), "{}", replayed.out);
 }
 

@@ -2,8 +2,12 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::host::Inheritance;
+use splitbrain_core::node::{Nanos, SortedMap};
 use std::collections::BTreeMap;
+use std::ffi::{OsStr, OsString};
+
+pub type Environment = SortedMap<OsString, OsString>;
 
 /// What programs see instead of the host's own state. A failure file sets these to what it has recorded.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -45,6 +49,20 @@ pub enum CpuChoice {
 impl HostConfig {
     pub fn is_empty(&self) -> bool {
         *self == HostConfig::default()
+    }
+
+    /// Returns the variables that every native program starts with. Any other one of the user could be a secret.
+    pub fn inherited(&self) -> Environment {
+        let is_needed = |(name, _): &(OsString, OsString)| Inheritance::Few.includes(&name.to_string_lossy());
+        let mut variables: Environment = std::env::vars_os().filter(is_needed).collect();
+
+        for (name, value) in &self.variables {
+            match value {
+                Some(value) => variables.insert(name.into(), value.into()),
+                None => variables.remove(OsStr::new(name)),
+            };
+        }
+        variables
     }
 
     pub fn check(&self) -> Result<(), Invalid> {

@@ -8,7 +8,6 @@ mod streams;
 
 use crate::config::HostConfig;
 use crate::machine;
-use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_kernel::network::Network;
@@ -44,7 +43,7 @@ pub enum Ending {
 }
 
 impl Exec {
-    /// Finds the program. It starts in the current directory, with the user's variables.
+    /// Finds the program. It starts in the current directory, with the variables of a server.
     pub fn new(
         program: &str,
         arguments: &[OsString],
@@ -53,7 +52,7 @@ impl Exec {
         host: &HostConfig,
     ) -> Result<Exec, String> {
         let here = std::env::current_dir().map_err(|error| format!("the current directory cannot be used: {error}"))?;
-        let mut environment = machine::environment(Inheritance::Most, host, processors);
+        let mut environment = machine::environment(host, processors);
         environment.insert("PWD".into(), here.clone().into());
         environment.extend(machine::OF_SDKS.map(|[name, path]| (name.into(), path.into())));
 

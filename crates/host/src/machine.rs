@@ -2,21 +2,20 @@
 
 use crate::assertions::ASSERTIONS_VARIABLE;
 use crate::config::{CpuChoice, HostConfig};
-use splitbrain_core::node::host::{Access, HostRecord, Inheritance, shapes_runs};
+use splitbrain_core::node::host::{Access, HostRecord};
 use splitbrain_core::node::monitor::Monitor;
-use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_supervisor::{
     Command, Cpu, Limits, Machine, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
 };
-use std::collections::BTreeMap;
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::fs::File;
 use std::io::Read;
 use std::net::Ipv4Addr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-pub type Environment = SortedMap<OsString, OsString>;
+pub use crate::config::Environment;
 
 /// The default. Programs rely on having several: with one, a task that sleeps with its thread stops all of tokio.
 const PROCESSORS: u32 = 4;
@@ -30,22 +29,9 @@ pub const OF_SDKS: [[&str; 2]; 3] = [
     ["ANTITHESIS_STOP_FAULTS", STOP_FAULTS_FILE],
 ];
 
-/// Returns the variables that programs take from the user, unless `host` replaces them.
-fn inherited(inheritance: Inheritance, host: &HostConfig) -> Environment {
-    let mut variables: Environment = std::env::vars_os().collect();
-    for (name, value) in &host.variables {
-        match value {
-            Some(value) => variables.insert(name.into(), value.into()),
-            None => variables.remove(OsStr::new(name)),
-        };
-    }
-    variables.retain(|name, _| inheritance.includes(&name.to_string_lossy()));
-    variables
-}
-
-/// Returns those variables, and the ones that fit the machine.
-pub fn environment(inheritance: Inheritance, host: &HostConfig, processors: Option<u32>) -> Environment {
-    let mut variables = inherited(inheritance, host);
+/// Returns the inherited variables, and the ones that fit the machine.
+pub fn environment(host: &HostConfig, processors: Option<u32>) -> Environment {
+    let mut variables = host.inherited();
     variables.insert("PWD".into(), WORKING_DIRECTORY.into());
     // Hides `rdrand` and `rdseed` from OpenSSL and its forks, also on a host without CPUID faulting.
     variables.insert("OPENSSL_ia32cap".into(), "~0x4000000000000000:~0x40000".into());
@@ -95,12 +81,8 @@ pub fn on_host(options: Options, host: &HostConfig) -> Options {
 }
 
 /// Creates a machine, and notes what it takes from the host if the caller of the run asks for that.
-pub fn create(
-    options: Options,
-    (inheritance, host): (Inheritance, &HostConfig),
-    monitor: &Monitor,
-) -> Result<Machine, StartError> {
-    let record = monitor.records_inputs().then(|| record(&options, inheritance, host));
+pub fn create(options: Options, host: &HostConfig, monitor: &Monitor) -> Result<Machine, StartError> {
+    let record = monitor.records_inputs().then(|| record(&options, host));
     let machine = Machine::new(options)?;
 
     if let Some(inputs) = &mut *monitor.inputs.borrow_mut() {
@@ -110,15 +92,11 @@ pub fn create(
     Ok(machine)
 }
 
-fn record(options: &Options, inheritance: Inheritance, host: &HostConfig) -> HostRecord {
+fn record(options: &Options, host: &HostConfig) -> HostRecord {
     let text = |text: OsString| text.to_string_lossy().into_owned();
-    let all = inherited(inheritance, host).into_iter().map(|(name, value)| (text(name), text(value)));
-    let (variables, others): (BTreeMap<_, _>, BTreeMap<_, _>) = all.partition(|(name, _)| shapes_runs(name));
-
     HostRecord {
         folder: text(std::env::current_dir().unwrap_or_default().into()),
-        variables,
-        other_variables: (inheritance == Inheritance::Most).then(|| others.into_keys().collect()),
+        variables: host.inherited().into_iter().map(|(name, value)| (text(name), text(value))).collect(),
         user: options.user,
         group: options.group,
         open_files: options.limits.open_files,

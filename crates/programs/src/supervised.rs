@@ -2,7 +2,6 @@
 
 use crate::config::Config;
 use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Output, Process, Wait, Wake};
-use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_host::inspection::Tap;
@@ -30,7 +29,7 @@ pub fn machine(
     name: &str,
     monitor: &Monitor,
 ) -> Result<Arc<Machine>, StartError> {
-    let mut environment = machine::environment(Inheritance::Most, &config.host, config.processors);
+    let mut environment = machine::environment(&config.host, config.processors);
     let own = [("TMPDIR", "/tmp"), ("PYTHONDONTWRITEBYTECODE", "1"), (ASSERTIONS_VARIABLE, REPORT_FILE)];
     environment.extend(own.map(|(name, value)| (name.into(), value.into())));
     environment.extend(config.env.iter().map(|(name, value)| (name.into(), value.into())));
@@ -45,7 +44,7 @@ pub fn machine(
 
     // This command must not change what the program sees.
     options.commands.extend(errand);
-    machine::create(options, (Inheritance::Most, &config.host), monitor).map(Arc::new)
+    machine::create(options, &config.host, monitor).map(Arc::new)
 }
 
 /// Returns the command of an inspection, if it is for this node.
@@ -63,7 +62,7 @@ pub fn run_errand(
     monitor: Rc<Monitor>,
 ) -> Result<(), String> {
     const INDEX: u8 = 1;
-    let environment = machine::environment(Inheritance::Most, &config.host, config.processors);
+    let environment = machine::environment(&config.host, config.processors);
     errand(&monitor, node, &environment).transpose()?;
     let (Some(inspection), random) = (monitor.inspection_of(node), Stream::new(0, Purpose::Choices, 0)) else {
         return Ok(());

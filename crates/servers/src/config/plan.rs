@@ -6,7 +6,6 @@ use super::pattern::LinePattern;
 use super::placeholders::{Placeholders, address};
 use super::templates::{self, TestCommand};
 use super::text::{Content, Details, Scalar, Words};
-use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
 use splitbrain_scenario::split_command;
@@ -264,7 +263,7 @@ fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, V
 }
 
 fn environment(names: Placeholders, given: &SortedMap<&String, &Scalar>) -> Result<Environment, String> {
-    let mut variables = machine::environment(Inheritance::Few, &names.config.host, names.config.processors);
+    let mut variables = machine::environment(&names.config.host, names.config.processors);
     variables.insert("PYTHONUNBUFFERED".into(), "1".into());
     variables.extend(machine::OF_SDKS.map(|[name, path]| (name.into(), path.into())));
 

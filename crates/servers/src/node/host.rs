@@ -9,7 +9,6 @@ use super::shared::Shared;
 use crate::config::{Plan, address};
 use crate::family::Fact;
 use splitbrain_core::node::failpoints::Milestone;
-use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Context, Nanos, NodeId, SortedSet, Stream};
@@ -165,7 +164,7 @@ impl Server {
         options.has_whole_vdso = !self.monitor.has_former_machines;
         // This command comes last, and must not change what the others see.
         options.commands.extend(self.errand(cx).and_then(Result::ok));
-        machine::create(options, (Inheritance::Few, &cx.config().host), &self.monitor)
+        machine::create(options, &cx.config().host, &self.monitor)
     }
 
     /// Starts a command of a machine in this node's network.
