@@ -12,6 +12,8 @@ use std::fmt;
 
 /// The name of a node without a role.
 const NODE: &str = "node";
+/// A longer text in the field `role` is not a role. The name of each role stays in memory for good.
+const ROLE_MAX: usize = 100;
 
 /// The state of a node, or what it has saved.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -75,7 +77,7 @@ impl Actor for Scripted {
     fn present_role(&self) -> Option<&str> {
         let state = self.data().as_object()?;
         let place = state.keys.items.iter().position(|key| key.as_text().is_some_and(|key| &*key.text == "role"))?;
-        Some(&state.values[place].as_text()?.text)
+        Some(&*state.values[place].as_text()?.text).filter(|role| role.len() <= ROLE_MAX)
     }
 }
 

@@ -57,7 +57,10 @@ pub(crate) fn copy<'js>(
     let (numbers, objects, aliases) = (Lookup::new(), Vec::new(), None);
     let mut copier = Copier { shared, numbers, objects, parent: None, aliases, repeated: 0, depth: 0, visited: 0 };
 
-    let why = match copier.value(value, like, ROOT, &|| owner) {
+    let copied = copier.value(value, like, ROOT, &|| owner);
+    shared.pass(copied.as_ref().map_or(copier.visited, |data| data.totals().size))?;
+
+    let why = match copied {
         Ok(data) => return Ok(Snapshot { data, aliases: copier.aliases.map(Rc::new) }),
         Err(Obstacle::Thrown(error)) => return Err(error),
         Err(Obstacle::TooLarge) => format!("`{name}` has more than {VALUES_MAX} values: remove what is finished"),
@@ -71,10 +74,13 @@ pub(crate) fn copy<'js>(
 }
 
 /// Copies the key of a set or a map. Returns `None` if no long one can have it.
-pub(crate) fn copy_key(key: Value) -> Option<Data> {
+pub(crate) fn copy_key(key: Value) -> rquickjs::Result<Option<Data>> {
+    let ctx = key.ctx().clone();
     // A set does not tell 0 from -0.
     let number = key.as_number().map(|number| Data::number(number + 0.0));
-    number.or_else(|| (!key.is_object()).then(|| primitive(key, &Data::Undefined).ok())?)
+    let key = number.or_else(|| (!key.is_object()).then(|| primitive(key, &Data::Undefined).ok())?);
+    Shared::of(&ctx).pass(key.as_ref().map_or(0, |key| key.totals().size))?;
+    Ok(key)
 }
 
 /// The slot of the whole value. No path has it.
@@ -95,6 +101,7 @@ struct Copier<'a, 'js> {
     /// The number of objects that have occurred twice.
     repeated: u32,
     depth: usize,
+    /// The number of values so far. A long text counts as several.
     visited: usize,
 }
 
@@ -117,7 +124,12 @@ impl<'js> Copier<'_, 'js> {
             _ if self.visited > 2 * VALUES_MAX => return Err(Obstacle::TooLarge),
             Some(first) => self.alias(*first, slot)?,
             None if value.is_object() => self.first_occurrence(value, like, slot, owner())?,
-            None => primitive(value, like)?,
+            None => {
+                // The interpreter has a long text once, however often it occurs. Each copy takes new memory.
+                let data = primitive(value, like)?;
+                self.visited += data.totals().size - 1;
+                data
+            }
         };
         match data.totals() {
             totals if totals.size > VALUES_MAX => Err(Obstacle::TooLarge),

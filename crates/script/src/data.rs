@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 /// A text counts as one value for so many bytes.
-const BYTES_PER_VALUE: usize = 16;
+pub(crate) const BYTES_PER_VALUE: usize = 16;
 
 /// A value without functions and cycles. Equal parts of consecutive states share their memory, and each collection
 /// knows its hash and its size. So a part that a step does not touch costs nothing.

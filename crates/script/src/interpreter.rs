@@ -4,12 +4,13 @@
 //! its global variables. It cannot see into closures, so some calls are repeated in a new instance of the script.
 
 use crate::actor::Scripted;
+use crate::advice::{HIDDEN_IN_CLOSURE, HIDDEN_IN_GLOBAL, NO_PROMISES, ONLY_READS, explained, with_advice};
 use crate::copy::copy;
 use crate::data::{Data, Snapshot};
 use crate::evidence::readings;
 use crate::mistake::{BEFORE, FILE, Kind, Mistake};
 use crate::natives::{Step, natives};
-use crate::properties::{History, Known, Sight};
+use crate::properties::{Exceeded, History, Known, Sight};
 use crate::restore::{frozen, restore};
 use crate::script::{Function, Program, Script};
 use crate::shared::Shared;
@@ -38,7 +39,8 @@ const AFTER: &str = "\n;return ($code$) => eval($code$); })";
 /// QuickJS polls after this many jumps and calls.
 const TICKS_PER_POLL: u32 = 10_000;
 const POLLS_MAX: u32 = 100;
-const MEMORY_MAX: usize = 32 << 20;
+pub(crate) const TURNS_MAX: u32 = POLLS_MAX * TICKS_PER_POLL;
+pub(crate) const MEMORY_MAX: usize = 32 << 20;
 /// In bytes. A browser has little more, and does not say when it runs out.
 const STACK_MAX: usize = 200 << 10;
 
@@ -92,6 +94,7 @@ pub(crate) struct Interpreter {
     /// The last results of the properties, indexed by function.
     known: Vec<Option<Known>>,
     history: History,
+    exceeded: Option<Exceeded>,
     /// Whether its count of ticks is that of every new interpreter.
     is_new: bool,
 }
@@ -109,7 +112,7 @@ pub(crate) fn with_interpreter<T>(
         // A limit counts only in a new interpreter, so that it stops a script at the same place on every thread.
         if let Some(place) = kept.iter().position(|(known, _)| Arc::ptr_eq(known, script)) {
             match work(&mut kept[place].1) {
-                Err(mistake) if mistake.kind.is_limit() => _ = kept.remove(place),
+                Err(mistake) if mistake.kind.is_limit() && !mistake.is_confirmed => _ = kept.remove(place),
                 result => return result,
             }
         }
@@ -139,8 +142,19 @@ impl Interpreter {
         let context = Context::custom::<Intrinsics>(&runtime).map_err(broken)?;
         context.with(|ctx| run_prelude(&ctx, &step, words).map_err(|error| Mistake::caught(&ctx, error)))?;
 
-        let (cluster, calls, known, history) = Default::default();
-        let new = Interpreter { context, step, polls_left, has_promise, cluster, calls, known, history, is_new: true };
+        let (cluster, calls, known, history, exceeded) = Default::default();
+        let new = Interpreter {
+            context,
+            step,
+            polls_left,
+            has_promise,
+            cluster,
+            calls,
+            known,
+            history,
+            exceeded,
+            is_new: true,
+        };
         let description = new.enter(|shared| {
             let script = compile(shared.ctx(), source)?;
             shared.function("load")?.call((script, source))
@@ -171,9 +185,13 @@ impl Interpreter {
     fn enter<T>(&self, work: impl for<'js> FnOnce(&Shared<'js>) -> rquickjs::Result<T>) -> Result<T, Mistake> {
         // A used interpreter may poll at once. It must not allow more than a new one.
         self.polls_left.set(if self.is_new { POLLS_MAX + 1 } else { POLLS_MAX });
-        let result = self.context.with(|ctx| work(&Shared::of(&ctx)).map_err(|error| Mistake::caught(&ctx, error)));
+        let (result, has_overflow) = self.context.with(|ctx| {
+            let result = work(&Shared::of(&ctx)).map_err(|error| Mistake::caught(&ctx, error));
+            (result, Shared::of(&ctx).take_overflow())
+        });
 
         let mistake = match result {
+            Err(mistake) if has_overflow => Mistake { kind: Kind::Flood, ..mistake },
             Err(mistake) if self.polls_left.get() == 0 => Mistake { kind: Kind::Loop, ..mistake },
             _ if self.has_promise.take() => Mistake::new(NO_PROMISES),
             Err(mistake) => mistake,
@@ -276,6 +294,9 @@ impl Interpreter {
         if let Some(known) = self.known[function.0].as_ref().filter(|known| known.holds_for(nodes, &history)) {
             return Ok(known.holds);
         }
+        if let Some(exceeded) = self.exceeded.as_ref().filter(|it| it.recurs((program, function), nodes, &history)) {
+            return Err(Mistake { is_confirmed: true, ..exceeded.mistake.clone() });
+        }
 
         let (sight, reads) = (Sight::of(nodes, history), Cell::default());
         let result = self.call(function, is_repeated, |this, is_repeat| {
@@ -289,9 +310,16 @@ impl Interpreter {
                 holds
             })
         });
-        let holds = result.map_err(|mistake| with_advice(mistake, ONLY_READS))?;
-        self.known[function.0] = Some(Known { holds, sight, reads: reads.take() });
-        Ok(holds)
+        let known = Known { holds: result == Ok(true), sight, reads: reads.take() };
+        match &result {
+            Ok(_) => self.known[function.0] = Some(known),
+            Err(mistake) if mistake.kind.is_limit() && self.is_new => {
+                let (settings, mistake) = (program.settings.clone(), mistake.clone());
+                self.exceeded = Some(Exceeded { function, settings, known, mistake });
+            }
+            Err(_) => {}
+        }
+        result.map_err(|mistake| with_advice(mistake, ONLY_READS))
     }
 
     /// Evaluates a property once more, and returns what it reads.
@@ -378,29 +406,4 @@ fn evaluate<'js>(ctx: &Ctx<'js>, file: &str, code: &str) -> rquickjs::Result<rqu
     let mut options = EvalOptions::default();
     (options.strict, options.filename) = (true, Some(file.to_owned()));
     ctx.eval_with_options(code, options)
-}
-
-const NO_PROMISES: &str =
-    "a script cannot use `async`, `await` or `import()`: send a message or set a timer, and go on in its handler";
-const HIDDEN_IN_CLOSURE: &str = "this function remembers something between its calls, such as a variable of a closure, \
-                                 where crashes and searches do not see it: keep that in the state of the node";
-const HIDDEN_IN_GLOBAL: &str =
-    "global values and `cx` cannot change, because all nodes and runs share them: keep a copy in the state of the node";
-const ONLY_READS: &str = "a property may only read: copy an array first, or use `toSorted`";
-
-fn with_advice(mut mistake: Mistake, advice: &str) -> Mistake {
-    if mistake.kind == Kind::Frozen {
-        mistake.message += &format!("; {advice}");
-    }
-    mistake
-}
-
-fn explained(mistake: Mistake) -> Mistake {
-    let message = match mistake.kind {
-        Kind::Loop => format!("this does not end within {} turns of loops and calls", POLLS_MAX * TICKS_PER_POLL),
-        Kind::Memory => format!("this needs more than {} MiB of memory", MEMORY_MAX >> 20),
-        Kind::Stack => "the recursion is too deep: end it earlier, or use a loop".to_owned(),
-        Kind::Syntax | Kind::Frozen | Kind::Other => return mistake,
-    };
-    Mistake { message, ..mistake }
 }

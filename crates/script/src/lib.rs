@@ -14,10 +14,11 @@
 //! | `natives`, `shared`, `sys` | the functions of Rust that a script can reach, and what they share |
 //! | `data`, `view`, `restore`, `copy` | values, and their way into the interpreter and out of it |
 //! | `record`, `review` | what runs have used of a script, and what that says about a pass |
-//! | `mistake` | errors with their places |
+//! | `mistake`, `advice` | errors with their places, and their remedies |
 //! | `prelude/` | the JavaScript that runs before a script: its sandbox, `protocol` and `cx` |
 
 mod actor;
+mod advice;
 mod copy;
 mod data;
 mod evidence;

@@ -30,6 +30,8 @@ pub(crate) struct Mistake {
     pub stack: Vec<Place>,
     /// Whether the call may have read the clock before.
     pub may_know_time: bool,
+    /// Whether a new interpreter has made it before, in the same call.
+    pub is_confirmed: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +40,8 @@ pub(crate) enum Kind {
     /// The script has tried to change something that is frozen.
     Frozen,
     Memory,
+    /// The script has passed too much data to Rust.
+    Flood,
     Stack,
     Loop,
     Other,
@@ -60,13 +64,19 @@ impl Kind {
 
     /// Returns whether the earlier steps of the interpreter may have contributed.
     pub fn is_limit(self) -> bool {
-        matches!(self, Kind::Memory | Kind::Stack | Kind::Loop)
+        matches!(self, Kind::Memory | Kind::Flood | Kind::Stack | Kind::Loop)
     }
 }
 
 impl Mistake {
     pub fn new(message: impl Into<String>) -> Self {
-        Mistake { kind: Kind::Other, message: message.into(), stack: Vec::new(), may_know_time: true }
+        Mistake {
+            kind: Kind::Other,
+            message: message.into(),
+            stack: Vec::new(),
+            may_know_time: true,
+            is_confirmed: false,
+        }
     }
 
     /// Takes the exception that has caused an error.
@@ -96,16 +106,14 @@ impl Mistake {
         Mistake { kind, stack, ..Mistake::new(message) }.shortened()
     }
 
-    fn shortened(mut self) -> Self {
-        if let Some((end, _)) = self.message.char_indices().nth(MESSAGE_MAX) {
-            self.message.replace_range(end.., "…");
-        }
-        self
+    fn shortened(self) -> Self {
+        Mistake { message: shorten(self.message, MESSAGE_MAX), ..self }
     }
 
     fn place(&self, source: &str, function: Option<Place>) -> Option<Place> {
         let stack = || self.stack.iter().copied().chain(function);
-        let in_loop = stack().filter(|_| self.kind == Kind::Loop).find_map(|place| loop_near(place, source));
+        let is_at_top = function.is_none() && self.stack.len() == 1;
+        let in_loop = stack().filter(|_| self.kind == Kind::Loop).find_map(|place| loop_near(place, source, is_at_top));
         in_loop.or_else(|| stack().next())
     }
 
@@ -154,6 +162,14 @@ impl Place {
     }
 }
 
+/// Cuts a text after this number of characters.
+pub(crate) fn shorten(text: String, most: usize) -> String {
+    match text.char_indices().nth(most) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text,
+    }
+}
+
 /// The prelude can point at a word that no stack has.
 fn given_place(error: &Object) -> Option<Place> {
     let place = error.get::<_, Option<Object>>("placeInScript").ok()??;
@@ -179,7 +195,9 @@ fn places_in(stack: &str) -> impl Iterator<Item = Place> {
 
 /// QuickJS notes no place for a jump, so an endless loop gets that of an earlier expression. This returns the loop that
 /// contains such a place, or else the next one in its function. It goes by the indentation.
-fn loop_near(place: Place, source: &str) -> Option<Place> {
+///
+/// `is_at_top` says that no function was running. The place can then be near a handler with a loop of its own.
+fn loop_near(place: Place, source: &str, is_at_top: bool) -> Option<Place> {
     let lines: Vec<&str> = source.lines().collect();
     let indent = |index: usize| lines[index].len() - lines[index].trim_start().len();
     let is_code = |index: &usize| !lines[*index].trim().is_empty() && !lines[*index].trim_start().starts_with("//");
@@ -199,5 +217,6 @@ fn loop_near(place: Place, source: &str) -> Option<Place> {
     let ends_function =
         |index: &usize| indent(*index) < indent(own) && (indent(*index) == 0 || lines[*index].trim() == "},");
     let mut later = (own..lines.len()).filter(is_code).take_while(|index| !ends_function(index));
-    around.find_map(loop_in).or_else(|| later.find_map(loop_in))
+    let mut at_top = (own..lines.len()).filter(|index| is_at_top && is_code(index) && indent(*index) == 0);
+    around.find_map(loop_in).or_else(|| at_top.find_map(loop_in)).or_else(|| later.find_map(loop_in))
 }

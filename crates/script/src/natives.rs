@@ -3,11 +3,12 @@
 //! The prelude has checked their arguments. They hold no value of the interpreter, which would keep it alive.
 
 use crate::copy::{copy, copy_key};
-use crate::data::{Data, Snapshot};
+use crate::data::{BYTES_PER_VALUE, Data, Snapshot};
+use crate::mistake::shorten;
 use crate::restore::{restore, whole};
 use crate::shared::Shared;
 use crate::source::Word;
-use crate::sys::end_all_chains_in;
+use crate::sys::{end_all_chains_in, end_call};
 use crate::view::View;
 use rquickjs::function::Func;
 use rquickjs::{Array, Class, Coerced, Ctx, Exception, Object, Result, Value};
@@ -23,6 +24,8 @@ pub(crate) const SAVED: &str = "saved";
 const EFFECTS_MAX: usize = 10_000;
 /// A step runs again for each choice.
 const CHOICES_MAX: usize = 100;
+/// The number of characters of a log line. A trace keeps the lines of all steps.
+const LINE_MAX: usize = 2000;
 const NANOS_PER_MILLISECOND: f64 = 1e6;
 
 /// Something that a handler has asked for.
@@ -87,7 +90,7 @@ impl Step {
 
     fn add(&mut self, ctx: &Ctx, effect: Effect) -> Result<()> {
         if self.effects.len() == EFFECTS_MAX {
-            return Err(Exception::throw_message(ctx, &format!("a step may use `cx` at most {EFFECTS_MAX} times")));
+            return Err(end_call(ctx, &format!("a step may use `cx` at most {EFFECTS_MAX} times")));
         }
         self.effects.push(effect);
         Ok(())
@@ -96,7 +99,7 @@ impl Step {
     fn choose(&mut self, ctx: &Ctx, bound: u64) -> Result<u64> {
         let Some(result) = self.choices.get(self.chosen) else {
             self.needs_choice = self.needs_choice.or((self.chosen < CHOICES_MAX).then_some(bound));
-            return Err(Exception::throw_message(ctx, &format!("a step may choose at most {CHOICES_MAX} times")));
+            return Err(end_call(ctx, &format!("a step may choose at most {CHOICES_MAX} times")));
         };
         self.chosen += 1;
         Ok(*result)
@@ -145,6 +148,8 @@ fn add_effects<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()
     let send = move |ctx: Ctx<'js>, to: Vec<u32>, name: String, content: Value<'js>| {
         let shared = Shared::of(&ctx);
         let content = copy(&shared, content, &Data::Undefined, ("message", shared.root(&name)))?;
+        // A trace has the text of the message once for each receiver.
+        shared.pass(content.data.totals().size.saturating_mul(to.len().saturating_sub(1)))?;
         add(&ctx, Effect::Send { to: to.into_iter().map(NodeId::new).collect(), name: intern(&name), content })
     };
     native.set("send", Func::from(send))?;
@@ -158,8 +163,13 @@ fn add_effects<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()
 
     let add = adder(step);
     native.set("cancelTimer", Func::from(move |ctx: Ctx<'js>, timer| add(&ctx, Effect::CancelTimer { timer })))?;
+
     let add = adder(step);
-    native.set("log", Func::from(move |ctx: Ctx<'js>, text| add(&ctx, Effect::Log(text))))?;
+    let log = move |ctx: Ctx<'js>, line: String| {
+        Shared::of(&ctx).pass(1 + line.len() / BYTES_PER_VALUE)?;
+        add(&ctx, Effect::Log(shorten(line, LINE_MAX)))
+    };
+    native.set("log", Func::from(log))?;
 
     let step = step.clone();
     let save = move |ctx: Ctx<'js>, value: Value<'js>| {
@@ -230,25 +240,27 @@ fn add_inputs<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()>
 /// Adds what `prelude/views.js` needs. A key that no long collection can have is never found, and cannot be set.
 fn add_views<'js>(native: &Object<'js>) -> Result<()> {
     type Of<'js> = Class<'js, View<'js>>;
-    let find = |view: &Of, key: Value<'js>| {
+    let find = |view: &Of, key: Value<'js>| -> Result<Option<usize>> {
         let is_explaining = Shared::of(key.ctx()).is_explaining.get();
-        let (key, mut view) = (copy_key(key)?, view.borrow_mut());
+        let Some(key) = copy_key(key)? else { return Ok(None) };
+        let mut view = view.borrow_mut();
         view.read.extend(is_explaining.then(|| key.clone()));
-        view.find(&key)
+        Ok(view.find(&key))
     };
 
     native.set("size", Func::from(|view: Of<'js>| view.borrow().len()))?;
-    native.set("has", Func::from(move |view: Of<'js>, key: Value<'js>| find(&view, key).is_some()))?;
+    native
+        .set("has", Func::from(move |view: Of<'js>, key: Value<'js>| find(&view, key).map(|place| place.is_some())))?;
     let get = move |ctx: Ctx<'js>, view: Of<'js>, key: Value<'js>| {
-        find(&view, key).map(|place| view.borrow_mut().value_at(place, None, &Shared::of(&ctx))).transpose()
+        find(&view, key)?.map(|place| view.borrow_mut().value_at(place, None, &Shared::of(&ctx))).transpose()
     };
     native.set("get", Func::from(get))?;
     let set = |view: Of<'js>, key: Value<'js>, value: Value<'js>| {
-        copy_key(key).map(|key| view.borrow_mut().set(&key, value)).transpose().map(|is_new| is_new.is_some())
+        copy_key(key)?.map(|key| view.borrow_mut().set(&key, value)).transpose().map(|is_new| is_new.is_some())
     };
     native.set("set", Func::from(set))?;
     let remove = |ctx: Ctx<'js>, view: Of<'js>, key: Value<'js>| {
-        copy_key(key).map_or(Ok(false), |key| view.borrow_mut().remove(&ctx, &key))
+        copy_key(key)?.map_or(Ok(false), |key| view.borrow_mut().remove(&ctx, &key))
     };
     native.set("remove", Func::from(remove))?;
     native.set("whole", Func::from(|ctx: Ctx<'js>, view: Of<'js>| whole(&Shared::of(&ctx), &mut view.borrow_mut())))?;

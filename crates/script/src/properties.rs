@@ -2,14 +2,17 @@
 
 use crate::actor::{Scripted, fields_of};
 use crate::data::{Data, Kind};
+use crate::mistake::Mistake;
 use crate::natives::SAVED;
 use crate::restore::frozen;
+use crate::script::{Function, Program};
 use crate::shared::Shared;
 use crate::view::View;
 use rquickjs::{Array, Result, Value};
 use splitbrain_core::node::NodeId;
 use splitbrain_simple::{Call, Nodes, Status};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// A property that reads more fields of the nodes counts as one that reads all.
 const FIELDS_MAX: usize = 16;
@@ -39,6 +42,15 @@ pub(crate) struct Known {
     pub holds: bool,
     pub sight: Rc<Sight>,
     pub reads: Reads,
+}
+
+/// The last time that a property has exceeded a limit. Shrinking repeats such a failure from hundreds of seeds, and
+/// each would take as long as the first.
+pub(crate) struct Exceeded {
+    pub function: Function,
+    pub settings: Arc<str>,
+    pub known: Known,
+    pub mistake: Mistake,
 }
 
 /// The history as the last property has seen it. Most of its calls stay the same.
@@ -80,6 +92,14 @@ impl Known {
                 && (!reads.needs_disks || reads.are_same(sight.disks[id.index()].as_ref(), nodes.saved(id)))
         };
         nodes.ids().all(are_same) && (!reads.needs_history || sight.history == *history)
+    }
+}
+
+impl Exceeded {
+    /// Returns whether this call would read the same, and so end in the same way.
+    pub fn recurs(&self, (program, function): (&Program, Function), nodes: &Nodes<Scripted>, history: &Data) -> bool {
+        let is_same_call = self.function.0 == function.0 && self.settings == program.settings;
+        is_same_call && self.known.sight.memories.len() == nodes.ids().count() && self.known.holds_for(nodes, history)
     }
 }
 

@@ -1,8 +1,8 @@
 //! Judges what a search has used of a script. JavaScript forgives a misspelt name, and a pass must not.
 //!
 //! A field that no read has found and a handler that has not run are only suspects: the search may have been short, or
-//! may have left out the fault that they need. A *probe* decides. It is a short hunt without assumptions, in which no
-//! property can end a run.
+//! may have left out the fault that they need. A *probe* decides. It is a short hunt without assumptions, in which a
+//! property ends a run only by exceeding a limit.
 
 use crate::script::{Description, Function, Program, Script};
 use crate::source::Word;
@@ -104,6 +104,10 @@ impl Watcher for Program {
 
     fn slips(&self, usage: &Usage, nodes: u32) -> Vec<String> {
         let (_, all) = self.probe(usage, nodes, &|all| !self.script.has_suspects(usage, all, nodes));
+        // These are only warnings, and a probe that has ended early would give false ones.
+        if self.has_exceeded.load(Ordering::Relaxed) {
+            return Vec::new();
+        }
         self.script.review_fields(usage, &all, nodes).slips
     }
 }
@@ -130,6 +134,11 @@ impl Program {
         };
         let calm = with_seeds(usage, Some("calm"), CALM_SEEDS);
         let all = with_seeds(&calm, None, FAULTY_SEEDS);
+
+        // How far the runs have got before a limit has ended them depends on the threads, so they clear no suspect.
+        if self.has_exceeded.load(Ordering::Relaxed) {
+            return (usage.clone(), usage.clone());
+        }
         (calm, all)
     }
 

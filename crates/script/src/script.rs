@@ -17,6 +17,7 @@ use splitbrain_scenario::{ScenarioError, with_usual_keys};
 use splitbrain_simple::{Cluster, LEADING_ROLES, Nodes, Written};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The number of scripts that stay checked. A hunt asks for its script again with each seed.
@@ -42,6 +43,8 @@ pub(crate) struct Program {
     pub usage: Arc<Mutex<Usage>>,
     /// In a probe, the fields whose reads are in question. See `review.rs`.
     pub watched: Option<Arc<[Word]>>,
+    /// Whether a property or the constraint has exceeded a limit, in one of its runs or of its probes.
+    pub has_exceeded: Arc<AtomicBool>,
 }
 
 /// The index of a function of the script.
@@ -159,7 +162,7 @@ impl Script {
     fn program(self: &Arc<Self>, changed: &Map<String, Value>) -> Program {
         let settings = self.description.settings.clone().into_iter().chain(changed.clone()).collect();
         let settings = Value::Object(settings).to_string().into();
-        Program { script: self.clone(), settings, usage: Arc::default(), watched: None }
+        Program { script: self.clone(), settings, usage: Arc::default(), watched: None, has_exceeded: Arc::default() }
     }
 }
 
@@ -171,6 +174,27 @@ fn facts_of_handlers(description: &Description) -> BTreeSet<String> {
 impl Program {
     pub fn with_new_usage(&self) -> Self {
         Program { usage: Arc::default(), ..self.clone() }
+    }
+
+    /// Evaluates a property or the constraint.
+    ///
+    /// A probe wants to see all that these can read, so neither their result nor their error ends it. A limit ends all
+    /// its runs, or each further step would work up to that limit again.
+    fn evaluate(
+        &self,
+        function: Function,
+        work: impl Fn(&mut Interpreter) -> Result<bool, Mistake>,
+    ) -> Result<bool, String> {
+        let is_probe = self.watched.is_some();
+        if is_probe && self.has_exceeded.load(Ordering::Relaxed) {
+            return Err("has exceeded a limit".to_owned());
+        }
+
+        let result = with_interpreter(&self.script, work);
+        if result.as_ref().is_err_and(|mistake| mistake.kind.is_limit()) {
+            self.has_exceeded.store(true, Ordering::Relaxed);
+        }
+        if is_probe { Ok(true) } else { result.map_err(|mistake| self.script.failure(function, &mistake)) }
     }
 
     pub fn cluster(self) -> Cluster<Scripted> {
@@ -241,13 +265,10 @@ fn with_properties(mut cluster: Cluster<Scripted>, program: &Program) -> Cluster
         for Property { name, function } in properties {
             let (program, name, function) = (program.clone(), intern(name), *function);
             functions.push(function);
-            // A probe wants to see all that a property can read, so its result must end nothing.
             let is_probe = program.watched.is_some();
-            let holds = move |nodes: &Nodes<Scripted>| match with_interpreter(&program.script, |it| {
-                it.holds(&program, function, nodes)
-            }) {
-                _ if is_probe => Ok(true),
-                result => result.map_err(|why| format!("`{name}` {}", program.script.failure(function, &why))),
+            let holds = move |nodes: &Nodes<Scripted>| {
+                let result = program.evaluate(function, |it| it.holds(&program, function, nodes));
+                result.map_err(|why| format!("`{name}` {why}"))
             };
             cluster = cluster.property(if is_probe { PropertyKind::Always } else { kind }, name, Arc::new(holds));
         }
@@ -261,18 +282,12 @@ fn with_properties(mut cluster: Cluster<Scripted>, program: &Program) -> Cluster
 
     let (Some(function), program) = (*constraint, program.clone()) else { return cluster };
     let is_probe = program.watched.is_some();
-    let is_within = move |node: &Scripted| {
-        let is_within = with_interpreter(&program.script, |it| it.is_within(&program, function, node));
-        is_within.map_err(|why| program.script.failure(function, &why))
-    };
+    let is_within = move |node: &Scripted| program.evaluate(function, |it| it.is_within(&program, function, node));
     if !is_probe {
         return cluster.fallible_constraint(Arc::new(is_within));
     }
     // Runs have no constraint, but the search whose suspects a probe examines may have had it.
-    let look = move |nodes: &Nodes<Scripted>| {
-        nodes.iter().for_each(|node| _ = is_within(node));
-        Ok(true)
-    };
+    let look = move |nodes: &Nodes<Scripted>| nodes.iter().try_fold(true, |_, node| is_within(node));
     cluster.property(PropertyKind::Always, "the constraint of a probe", Arc::new(look))
 }
 

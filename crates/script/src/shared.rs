@@ -1,10 +1,11 @@
 //! What the views and the functions of Rust share within one interpreter.
 
-use crate::data::{Data, Keys};
+use crate::data::{BYTES_PER_VALUE, Data, Keys};
 use crate::mistake::site_of_caller;
 use crate::properties::{Reads, Sight};
 use crate::record::{Owner, Record};
 use crate::source::{Source, Word};
+use crate::sys::end_call;
 use rquickjs::runtime::UserDataGuard;
 use rquickjs::{Array, Atom, Ctx, Exception, Function, Object, Result};
 use splitbrain_core::compact::Lookup;
@@ -14,6 +15,9 @@ use std::sync::Arc;
 
 /// The interpreter forgets the keys that it knows when it has so many.
 const KEYS_MAX: usize = 10_000;
+
+/// The number of bytes that one call may pass to Rust. The limit of the interpreter does not see their copies.
+pub(crate) const PASSED_MAX: usize = 32 << 20;
 
 /// A read that finds nothing takes two calls to get here. After more, it is one of the prelude.
 const CALLS_MAX: usize = 2;
@@ -34,6 +38,8 @@ pub(crate) struct Shared<'js> {
     pub reads: RefCell<Reads>,
     /// Whether the views remember their reads for the evidence.
     pub is_explaining: Cell<bool>,
+    /// The number of bytes that the running call has passed to Rust.
+    passed: Cell<usize>,
 }
 
 /// The key of a field.
@@ -60,6 +66,7 @@ impl<'js> Shared<'js> {
             sight: RefCell::new(None),
             reads: RefCell::default(),
             is_explaining: Cell::new(false),
+            passed: Cell::new(0),
         })
     }
 
@@ -74,6 +81,20 @@ impl<'js> Shared<'js> {
     /// Returns a function of the prelude.
     pub fn function(&self, name: &str) -> Result<Function<'js>> {
         self.host.get().expect("the prelude has run").get(name)
+    }
+
+    /// Counts values that leave the interpreter. Ends the call once they are too many.
+    pub fn pass(&self, values: usize) -> Result<()> {
+        self.passed.set(self.passed.get().saturating_add(values.saturating_mul(BYTES_PER_VALUE)));
+        if self.passed.get() > PASSED_MAX {
+            return Err(end_call(self.ctx(), "this call has passed on too much data"));
+        }
+        Ok(())
+    }
+
+    /// Returns whether the call that has just ended has passed too much, and begins the count for the next one.
+    pub fn take_overflow(&self) -> bool {
+        self.passed.take() > PASSED_MAX
     }
 
     pub fn key(&self, atom: &Atom<'js>) -> Result<Key> {

@@ -3,7 +3,7 @@
 
 use crate::shared::Shared;
 use crate::view::View;
-use rquickjs::{JsLifetime, Object, Result, qjs};
+use rquickjs::{Ctx, Error, Exception, JsLifetime, Object, Result, qjs};
 
 // SAFETY: `Changed` is the same type with another lifetime, and that lifetime is only that of its values.
 unsafe impl<'js> JsLifetime<'js> for View<'js> {
@@ -30,6 +30,17 @@ pub(crate) fn end_all_chains_in<'js>(plain: &Object<'js>, last: &Object<'js>) ->
     let result = plain.set_prototype(Some(last));
     set_prototype_of_objects(plain);
     result
+}
+
+/// Throws an error that no `catch` sees, so that a loop cannot run into the same limit again and again.
+pub(crate) fn end_call(ctx: &Ctx, why: &str) -> Error {
+    let exception = match Exception::from_message(ctx.clone(), why) {
+        Ok(exception) => exception,
+        Err(error) => return error,
+    };
+    // SAFETY: the context and the value are alive, and the call only sets a flag of the value.
+    unsafe { qjs::JS_SetUncatchableError(ctx.as_raw().as_ptr(), exception.as_raw()) };
+    exception.throw()
 }
 
 /// Defines functions of the C library, which the linker then prefers to those of the host.

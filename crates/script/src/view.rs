@@ -196,7 +196,11 @@ impl<'js> JsClass<'js> for View<'js> {
         if key.name == Data::Undefined {
             return Err(Exception::throw_message(ctx, "found a symbol as a key, expected a string or a number"));
         }
-        if let (true, Some(field)) = (view.set(&key.name, value)?, key.word) {
+        let is_new = view.set(&key.name, value)?;
+        if is_new {
+            shared.pass(key.name.totals().size)?;
+        }
+        if let (true, Some(field)) = (is_new, key.word) {
             shared.record.borrow_mut().wrote(view.owner, field, true);
         }
         Ok(true)

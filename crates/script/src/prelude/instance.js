@@ -18,6 +18,7 @@ function protocol(written) {
 }
 
 function runTop() {
+  isInHandler = false;
   defined = [];
   try {
     const evaluate = script();
@@ -88,6 +89,8 @@ let cluster;
  * @param {boolean} isRepeat Whether to take it from a new instance.
  */
 function functionAt(index, isRepeat) {
+  // The last handler may have ended at a limit or an open choice, which not even `finally` sees.
+  isInHandler = false;
   return isRepeat ? follow(runTop().written, paths[index]) : instance.functions[index];
 }
 
@@ -176,12 +179,9 @@ const host = {
     const [handler, cx] = [functionAt(index, isRepeat), cluster.contexts[node] ??= cluster.contextOf(node)];
     sender = from;
     isInHandler = true;
-    try {
-      if (state === undefined) state = started(handler, cx);
-      else checkResult(handler(state, argument, cx), state);
-    } finally {
-      isInHandler = false;
-    }
+    if (state === undefined) state = started(handler, cx);
+    else checkResult(handler(state, argument, cx), state);
+    isInHandler = false;
     instance.checkVariables();
     return /** @type {object} */ (state);
   },
