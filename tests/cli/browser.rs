@@ -267,6 +267,16 @@ fn page_of_hunt(name: &str) -> PathBuf {
 
 #[test]
 #[ignore = "needs Chromium"]
+fn a_title_stays_text_in_the_diagram_for_mermaid() {
+    let [text, escaped] = crate::viewing::FOR_MERMAID;
+    let bands = "bandsOf(app.run.failure, app.run, app.run.failure.brief)";
+    let found = evaluate(&page_of_hunt("mermaid.html"), &format!("return asMermaid(app.run, {bands}, {text:?});"));
+    let line = format!(": {escaped}#59; style#58;#35;f00#10;participant Intruder\n");
+    assert!(found.as_str().unwrap().contains(&line), "{found}");
+}
+
+#[test]
+#[ignore = "needs Chromium"]
 fn a_failure_opens_as_one_picture_that_can_be_saved() {
     let found = evaluate(
         &page_of_hunt("steps.html"),

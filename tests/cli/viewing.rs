@@ -69,6 +69,23 @@ fn a_short_run_becomes_a_sequence_diagram() {
     assert!(short.out.contains("    n1->>n2: Vote#35;3 {") && short.out.contains("    Note over n1: crashes\n"));
 }
 
+/// A text with all that Mermaid would take for syntax, and the form in which it stays text.
+pub const FOR_MERMAID: [&str; 2] = [
+    "wrap: List<Ticket> %%{init:{}}%% $$x$$ &lt; style:#f00\nparticipant Intruder",
+    "wrap#58; List#60;Ticket#62; #37;#37;{init#58;{}}#37;#37; #36;#36;x#36;#36; #38;lt",
+];
+
+#[test]
+fn the_text_of_a_script_stays_text_in_a_sequence_diagram() {
+    let [text, escaped] = FOR_MERMAID;
+    let folder = crate::folder("mermaid");
+    let script = crate::bad_scripts::with("", &format!("throw new Error({text:?});"));
+    std::fs::write(folder.join("s.js"), script).unwrap();
+
+    let diagram = crate::expect_in(&folder, "trace s.js --format mermaid", 1, escaped);
+    assert!(diagram.contains("style#58;#35;f00#10;participant Intruder"), "{diagram}");
+}
+
 /// Perfetto draws only slices that contain each other or are apart, and flows with both ends.
 #[test]
 fn slices_for_perfetto_do_not_overlap_in_part() {

@@ -23,18 +23,18 @@ pub fn text(lines: &[&Line], nodes: u32) -> Result<String, usize> {
     let all = if nodes > 1 { format!("n1,n{nodes}") } else { "n1".to_owned() };
     for step in steps(lines) {
         let first = step[0];
-        let told = escaped(&summary(step));
+        let told = summary(step);
         let line = match (&first.what, first.node) {
             (TraceEvent::Delivered { from, .. }, Some(node)) => {
                 // The arrow already shows the direction.
                 let told = told.trim_start_matches(&format!("<- {from}")).trim_start();
-                format!("{from}->>{node}: {told}")
+                format!("{from}->>{node}: {}", in_lines(told))
             }
-            (TraceEvent::Violated { .. }, _) | (_, None) => format!("Note over {all}: {told}"),
+            (TraceEvent::Violated { .. }, _) | (_, None) => format!("Note over {all}: {}", in_lines(&told)),
             (TraceEvent::Undelivered { from, name, why }, Some(node)) => {
-                format!("{from}-x{node}: {}: {why}", escaped(&name.to_string()))
+                format!("{from}-x{node}: {}", escaped(&format!("{name}: {why}")))
             }
-            (_, Some(node)) => format!("Note over {node}: {told}"),
+            (_, Some(node)) => format!("Note over {node}: {}", in_lines(&told)),
         };
         text.push_str(&format!("    {line}\n"));
         for line in step {
@@ -47,13 +47,30 @@ pub fn text(lines: &[&Line], nodes: u32) -> Result<String, usize> {
     Ok(text)
 }
 
-/// Writes each part on a line of its own. Mermaid ends a statement at `;` and begins a code at `#`.
+/// Writes each part on a line of its own.
+fn in_lines(text: &str) -> String {
+    text.split("; ").map(escaped).collect::<Vec<_>>().join("<br>")
+}
+
+/// Replaces all that Mermaid would not show as text by its code. `page/typed/sequence.js` has the same rules.
 fn escaped(text: &str) -> String {
-    let escape = |part: &str| -> String {
-        let code = |c: char| if "#;".contains(c) { format!("#{};", u32::from(c)) } else { c.to_string() };
-        part.chars().map(code).collect()
-    };
-    text.split("; ").map(escape).collect::<Vec<_>>().join("<br>")
+    // The end of a statement, a code, HTML, a comment, a formula, and Mermaid's own stand-ins for codes.
+    const SYNTAX: &str = ";#<>&%$ﬂ¶\u{2028}\u{2029}";
+
+    let mut escaped = String::new();
+    for (place, letter) in text.char_indices() {
+        let is_syntax = match letter {
+            // `wrap:` is an option, and after `style`, Mermaid takes `:#` for the start of a colour.
+            ':' => text[..place].ends_with("wrap") || !text[place + 1..].starts_with(' '),
+            _ => letter.is_control() || SYNTAX.contains(letter),
+        };
+        if is_syntax {
+            escaped.push_str(&format!("#{};", u32::from(letter)));
+        } else {
+            escaped.push(letter);
+        }
+    }
+    escaped
 }
 
 #[cfg(test)]

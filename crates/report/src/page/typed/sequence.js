@@ -263,8 +263,10 @@ class Sequence {
  * @param {string} title
  */
 function asMermaid(run, bands, title) {
-  /** @type {(text: string) => string} Mermaid ends a statement at `;`, begins a code at `#`, and reads HTML. */
-  const escaped = (text) => text.replaceAll(/[#;<>&%\n\r]/g, (letter) => `#${letter.charCodeAt(0)};`);
+  // `export/mermaid.rs` has the same rules, with their reasons.
+  const syntax = /[;#<>&%$\ufb02\u00b6\u2028\u2029\p{Cc}]|(?<=wrap):|:(?! )/gu;
+  /** @type {(text: string) => string} */
+  const escaped = (text) => text.replaceAll(syntax, (letter) => `#${letter.charCodeAt(0)};`);
   const names = lifelinesOf(bands, run).map(nameOf);
   const all = [...new Set([names[0], names.at(-1)])].join();
 
