@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use splitbrain_programs::config::Workload;
 use splitbrain_programs::is_module;
 use splitbrain_registry::Entry;
+use splitbrain_scenario::isolation;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use translate::{OF_MAELSTROM, SHORT, Test};
@@ -111,6 +112,9 @@ pub fn options_of_new(args: &[OsString]) -> Option<ArgMatches> {
 
 /// Translates them. The file is the one that the user has named.
 pub fn translate_new(matches: &ArgMatches, entries: &[Entry], has_wasi: bool) -> Option<Translation> {
+    // These options have a parser of their own, and the trials below already start the program.
+    isolation::allow(matches.get_many::<String>("set").into_iter().flatten());
+
     let mut translation = translate(matches, entries, has_wasi)?;
     translation.file = matches.get_one::<PathBuf>("out").cloned();
     if let Some(scenario) = &mut translation.scenario {

@@ -9,7 +9,7 @@ pub(crate) use help::{command, command_with};
 pub(crate) use inspect::Stop;
 pub(crate) use inspect::{InspectArgs, PackArgs};
 pub(crate) use nines::NinesArgs;
-pub(crate) use scenario::{Changes, OneRun, Planted, ScenarioArgs, Settings};
+pub(crate) use scenario::{Changes, OneRun, Permission, Planted, ScenarioArgs, Settings};
 pub(crate) use search::{
     BugsArgs, CauseArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
 };

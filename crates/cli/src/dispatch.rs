@@ -1,6 +1,6 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
-use crate::args::{Cli, Command, Described};
+use crate::args::{Cli, Command, Described, Permission};
 use crate::bundle::{Bundle, Next};
 use crate::commands::{
     bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, play, replay, run, shrink,
@@ -33,6 +33,7 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         Err(code) => return ExitCode::from(code),
     };
     memory::limit_process();
+    Permission::take_from(&matches);
     if let Some(next) = bundle.run_extension(&matches) {
         return continue_with(entries, bundle, next).unwrap_or_else(|failure| ExitCode::from(failed(&failure)));
     }

@@ -6,6 +6,7 @@ use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_engine::units::Size;
 use splitbrain_host::config::HostConfig;
 use splitbrain_host::disk::{FileSystem, WRITE_BACK};
+use splitbrain_scenario::isolation::Weakening;
 use std::collections::BTreeMap;
 
 /// A workload of Maelstrom.
@@ -69,7 +70,7 @@ pub struct Config {
     pub bin: String,
     /// The arguments of the program.
     pub args: Vec<String>,
-    /// The environment variables of the program.
+    /// The environment variables of the program. A native one also inherits the few that servers do, such as `PATH`.
     pub env: BTreeMap<String, String>,
     /// The requests of the clients and their checks. Required.
     pub workload: Option<Workload>,
@@ -113,9 +114,11 @@ pub struct Config {
     pub sync_failures: Chance,
     /// WASI and `page_cache`: a crash tears a write only at multiples of this number of bytes.
     pub sector: u32,
-    /// Native: whether the process gets its own namespaces, without a network. The supervisor needs them.
+    /// Native: whether the process gets its own namespaces, without a network. The supervisor needs them. A file with
+    /// `false` runs only with `--set config.isolate=false`.
     pub isolate: bool,
-    /// Native: whether the supervisor simulates the clocks, threads and random numbers of the process.
+    /// Native: whether the supervisor simulates the clocks, threads and random numbers of the process. A file with
+    /// `false` runs only with `--set config.supervise=false`.
     pub supervise: bool,
     /// Supervised: the number of processors that the program sees. Only one thread runs at a time anyway. By default
     /// there are four, of which Go uses one.
@@ -195,6 +198,15 @@ impl Config {
     /// Returns whether a native program runs under the supervisor.
     pub fn is_supervised(&self) -> bool {
         self.supervise && self.isolate
+    }
+
+    /// Returns how much of its isolation a native program would lose.
+    pub fn weakening(&self) -> Option<Weakening> {
+        match (self.isolate, self.supervise) {
+            (false, _) => Some(Weakening::NoNamespaces),
+            (true, false) => Some(Weakening::NoSupervisor),
+            (true, true) => None,
+        }
     }
 
     /// Returns how many of the nodes run the program.

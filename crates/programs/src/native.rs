@@ -11,6 +11,7 @@ use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::{ioctl_fionbio, ioctl_fionread};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use splitbrain_core::node::Nanos;
+use splitbrain_scenario::isolation::Weakening;
 use std::collections::VecDeque;
 use std::fs;
 use std::io::{self, PipeReader, PipeWriter, Read, Write};
@@ -43,13 +44,15 @@ pub fn check(_: &Path, config: &Config) -> Result<(), String> {
 }
 
 pub fn spawn(path: &Path, config: &Config, directory: &Path) -> io::Result<Box<dyn Process>> {
+    assert!(config.weakening().is_some_and(Weakening::is_allowed), "only the command line can weaken the isolation");
+
     let ((input, stdin), (stdout, output), (stderr, error)) = (io::pipe()?, io::pipe()?, io::pipe()?);
     ioctl_fionbio(&stdin, true)?;
     ioctl_fionbio(&stdout, true)?;
     ioctl_fionbio(&stderr, true)?;
     let mut command = if config.isolate { isolated(path) } else { Command::new(path) };
     let assertions = tempfile::NamedTempFile::new_in(directory)?;
-    command.env(ASSERTIONS_VARIABLE, assertions.path());
+    command.env_clear().envs(config.host.inherited()).env(ASSERTIONS_VARIABLE, assertions.path());
     command.args(&config.args).env("PYTHONHASHSEED", "0").env("PYTHONDONTWRITEBYTECODE", "1").envs(&config.env);
     command.current_dir(directory).process_group(0).stdin(input).stdout(output).stderr(error);
     // Other nodes of the cluster may run under the supervisor.

@@ -12,7 +12,7 @@ use crate::table::count;
 use amounts::{chance, time};
 use splitbrain_core::spec::story::some_of;
 use splitbrain_nines::{Cluster, Method, Nines, Options, Row};
-use splitbrain_results::shell::{program, quoted_path};
+use splitbrain_results::shell::{permission, program, quoted_path};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_scenario::failures::{Part, PartKind};
 use std::path::{Path, PathBuf};
@@ -47,7 +47,7 @@ pub fn file_name(text: &str) -> String {
 }
 
 fn command(verb: &str, path: &Path) -> String {
-    format!("{} {verb} {}", program(), quoted_path(&path.display().to_string()))
+    format!("{} {verb} {}{}", program(), quoted_path(&path.display().to_string()), permission())
 }
 
 impl Layout {

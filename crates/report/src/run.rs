@@ -22,7 +22,7 @@ mod verdict;
 pub use commands::{command, command_on, command_with, repeat};
 pub(crate) use outages::Outages;
 use service::{clients, doubts, leaders, messages, served};
-pub use splitbrain_results::shell::{program, quoted, quoted_path};
+pub use splitbrain_results::shell::{permission, program, quoted, quoted_path};
 use verdict::verdict;
 pub use verdict::{conclusions, failure};
 

@@ -1,6 +1,7 @@
 //! Quotes the words of commands, for reports and for job files.
 
 use splitbrain_core::spec::escape;
+use splitbrain_scenario::isolation;
 use std::borrow::Cow;
 use std::ffi::OsStr;
 use std::path::PathBuf;
@@ -13,6 +14,11 @@ pub fn program() -> String {
 pub(crate) fn program_name() -> String {
     let path = std::env::args_os().next().map(PathBuf::from).unwrap_or_default();
     path.file_stem().and_then(OsStr::to_str).unwrap_or("splitbrain").to_owned()
+}
+
+/// Returns the options that a printed command needs if this one has weakened the isolation. Each follows a space.
+pub fn permission() -> String {
+    isolation::overrides().iter().map(|change| format!(" --set {}", quoted(change))).collect()
 }
 
 /// Quotes a path as an argument. A path that starts with a dash must not look like an option.

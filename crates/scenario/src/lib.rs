@@ -33,6 +33,8 @@ pub use load::aliases::{full_path, own_options, second_meaning, with_usual_keys}
 pub use load::design;
 pub use load::fault::sentence::Sentence;
 pub use load::fault::verbs::OTHER_VERBS;
+#[doc(hidden)]
+pub use load::isolation;
 pub use load::names::check_catchers;
 pub use load::overlay::{apply_override, apply_value, set_value, value_of_text};
 pub use load::resolve::programs::split_command;

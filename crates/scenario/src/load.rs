@@ -11,6 +11,7 @@ pub mod design;
 pub(crate) mod examples;
 pub(crate) mod failure_file;
 pub(crate) mod fault;
+pub mod isolation;
 pub(crate) mod names;
 pub(crate) mod overlay;
 pub(crate) mod resolve;

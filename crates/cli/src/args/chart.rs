@@ -1,6 +1,6 @@
 //! The arguments of `chart`, `profile` and `claims`.
 
-use super::{Settings, Spread};
+use super::{Permission, Settings, Spread};
 use clap::Args;
 use splitbrain_core::node::Nanos;
 #[cfg(feature = "charts")]
@@ -205,4 +205,6 @@ pub(crate) struct ClaimsArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
+    #[command(flatten)]
+    pub permission: Permission,
 }

@@ -1,6 +1,7 @@
 //! The arguments that choose a scenario and change it. Many commands share them.
 
 use clap::Args;
+use splitbrain_scenario::isolation::{self, Weakening};
 use std::path::{Path, PathBuf};
 
 /// The scenario of a command, with overrides.
@@ -63,6 +64,32 @@ impl Settings {
         let plan = self.plan.iter().map(|plan| format!("plan={plan}"));
         plan.chain(self.planted.as_override()).chain(self.set.iter().cloned()).collect()
     }
+}
+
+/// The `--set` of a command that changes no scenario.
+#[derive(Clone, Debug, Default, Args)]
+pub(crate) struct Permission {
+    /// Allow a file that weakens the isolation of its program: `config.supervise=false` or `config.isolate=false`
+    #[arg(long, value_name = "PATH=VALUE", value_parser = weakening)]
+    set: Vec<String>,
+}
+
+impl Permission {
+    /// Allows what the `--set` of the typed command asks for, whichever command that is.
+    pub fn take_from(typed: &clap::ArgMatches) {
+        let overrides = typed.subcommand().and_then(|(_, options)| options.try_get_many::<String>("set").ok()?);
+        isolation::allow(overrides.into_iter().flatten());
+    }
+
+    /// Returns the arguments that give the same permission to a child process.
+    pub fn passed_on() -> impl Iterator<Item = String> {
+        isolation::overrides().into_iter().map(|change| format!("--set={change}"))
+    }
+}
+
+fn weakening(change: &str) -> Result<String, &'static str> {
+    let why = "this command changes no scenario: expected `config.supervise=false` or `config.isolate=false`";
+    Weakening::of_override(change).map(|_| change.to_owned()).ok_or(why)
 }
 
 /// Changes of a scenario before it runs.

@@ -1,6 +1,6 @@
 //! The arguments of the commands that search for failures.
 
-use crate::args::{Changes, OneRun, ScenarioArgs, Spread};
+use crate::args::{Changes, OneRun, Permission, ScenarioArgs, Spread};
 use clap::{Args, ValueEnum};
 use splitbrain_scenario::SeedRange;
 use std::path::PathBuf;
@@ -185,6 +185,8 @@ pub(crate) struct ReplayArgs {
     /// Also list the places that the search has reached
     #[arg(long, short)]
     pub verbose: bool,
+    #[command(flatten)]
+    pub permission: Permission,
 }
 
 #[derive(Debug, Args)]

@@ -1,6 +1,6 @@
 //! The arguments that record results and spread work over several machines.
 
-use super::{PerSeed, Which};
+use super::{PerSeed, Permission, Which};
 use clap::{ArgGroup, Args, ValueEnum};
 use splitbrain_results::{SHARDS_MAX, Shard};
 use std::path::PathBuf;
@@ -103,4 +103,6 @@ pub(crate) struct MergeArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    #[command(flatten)]
+    pub permission: Permission,
 }

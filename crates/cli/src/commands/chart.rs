@@ -18,7 +18,7 @@ use splitbrain_experiment::{
 };
 use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
 use splitbrain_report::charted::Results;
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::run::{permission, program, quoted_path};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -147,7 +147,7 @@ fn write_failed_run(failed: Option<(String, u64)>, file: &Destination) -> Result
     let Some((scenario, seed)) = failed else { return Ok(()) };
     write_run(file, serde_json::from_str(&scenario).expect("the scenario of a point is JSON"))?;
     let path = file.path();
-    say(&format!("repeat: {} run {} --seed {seed}", program(), quoted_path(&path.to_string_lossy())));
+    say(&format!("repeat: {} run {} --seed {seed}{}", program(), quoted_path(&path.to_string_lossy()), permission()));
     Ok(())
 }
 
@@ -196,7 +196,7 @@ fn write_page(gallery: &Gallery, page: &Destination, silent: bool) -> Result<(),
 /// Returns the command that draws an experiment file.
 pub(crate) fn command(experiment: &Experiment, seeds: Option<SeedRange>) -> String {
     let seeds = seeds.map(|seeds| format!(" --seeds {seeds}")).unwrap_or_default();
-    format!("{} chart {}{seeds}", program(), quoted_path(&experiment.origin))
+    format!("{} chart {}{seeds}{}", program(), quoted_path(&experiment.origin), permission())
 }
 
 /// Reports the progress of an interrupted measurement, and where its samples are saved.

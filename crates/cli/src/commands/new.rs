@@ -18,7 +18,7 @@ use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_experiment::{ChartKind, Metric, Question};
 use splitbrain_registry::{Entry, Source, scenario_schema};
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::run::{permission, program, quoted_path};
 use splitbrain_scenario::{Scenario, apply_override};
 use std::path::Path;
 
@@ -150,7 +150,8 @@ pub(crate) fn write(entries: &[Entry], text: &str, out: Option<&Path>) -> Result
     write_new(path, &in_format_of(path, text))?;
     let mut lines = vec![format!("written to {}", path.display())];
     lines.extend(write_schema(entries, path)?);
-    print(&joined(lines.into_iter().chain([String::new(), format!("{} run {}", program(), quoted_path(name))])))?;
+    lines.extend([String::new(), format!("{} run {}{}", program(), quoted_path(name), permission())]);
+    print(&joined(lines))?;
     Ok(0)
 }
 

@@ -15,7 +15,7 @@ use splitbrain_nines::{Cluster, Interval, Method, Nines, Options, Stop, measure}
 use splitbrain_report::chart::{Style, of_layouts};
 use splitbrain_report::nines::{Layout, downtime, file_name, json, text};
 use splitbrain_report::table::count;
-use splitbrain_results::shell::{program, quoted, quoted_path};
+use splitbrain_results::shell::{permission, program, quoted, quoted_path};
 use splitbrain_scenario::{ScenarioFile, VerdictKind};
 use std::path::{Path, PathBuf};
 
@@ -106,7 +106,7 @@ fn stopped(name: &str, stop: Stop, folder: &Path, (finished, all): (usize, usize
 
     let path = folder.join("failed.json");
     write_scenario(&path, &file)?;
-    say(&format!("repeat: {} run {}", program(), quoted_path(&path.display().to_string())));
+    say(&format!("repeat: {} run {}{}", program(), quoted_path(&path.display().to_string()), permission()));
     Ok(verdict.exit_code())
 }
 

@@ -1,6 +1,6 @@
 //! `pack`: writes a failure and the files that it needs into one archive.
 
-use crate::args::PackArgs;
+use crate::args::{PackArgs, Permission};
 use crate::shared::catalog::Catalog;
 use crate::shared::files::on_disk;
 use crate::shared::host::{self, Differences};
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use splitbrain_core::node::host::{Access, Inputs};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::failure::FailureFile;
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::run::{permission, program, quoted_path};
 use splitbrain_report::table::{count, number};
 use splitbrain_scenario::VerdictKind;
 use std::fs::File;
@@ -82,8 +82,8 @@ fn usual_path(file: &FailureFile, archive: &[u8]) -> PathBuf {
 /// Lets another process run the archive, so that nobody sends one that lacks a file.
 fn repeats(archive: File, digest: &str) -> bool {
     let mut replay = Command::new(std::env::current_exe().unwrap_or_default());
-    let ran =
-        replay.args(["replay", "--quiet", "--json", "/dev/stdin"]).stdin(archive).stderr(Stdio::inherit()).output();
+    replay.args(["replay", "--quiet", "--json", "/dev/stdin"]).args(Permission::passed_on());
+    let ran = replay.stdin(archive).stderr(Stdio::inherit()).output();
     let results: Option<Value> = ran.ok().and_then(|ran| serde_json::from_slice(&ran.stdout).ok());
     results.is_some_and(|all| all[0]["digest"] == digest)
 }
@@ -120,7 +120,7 @@ fn listing(entries: &[Entry], path: &Path, size: usize) -> Vec<String> {
         format!("packed     {} with {} bytes, as listed above", count(files.len() as u64, "file"), number(bytes)),
         format!("           the names and sizes of {} further files, folders and links", number(others)),
         format!("written    {}: {} bytes", path.display(), number(size as u64)),
-        format!("repeat     {} replay {}", program(), quoted_path(&path.to_string_lossy())),
+        format!("repeat     {} replay {}{}", program(), quoted_path(&path.to_string_lossy()), permission()),
     ]);
     lines
 }

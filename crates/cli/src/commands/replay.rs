@@ -3,7 +3,7 @@
 mod judgement;
 mod scenarios;
 
-use crate::args::ReplayArgs;
+use crate::args::{Permission, ReplayArgs};
 use crate::shared::catalog::Catalog;
 use crate::shared::control::{Searcher, stored};
 use crate::shared::failures::{kind_of, known_besides, mark_shared_controls, update};
@@ -212,7 +212,7 @@ fn failures_in(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 fn in_own_process(path: &Path, args: &ReplayArgs, quiet: bool) -> Result<(Answer, Vec<Value>), Failure> {
     let mut child = Command::new(std::env::current_exe().unwrap_or_default());
     child.arg("replay").args(args.json.then_some("--json")).args(args.update.then_some("--update"));
-    child.args(args.verbose.then_some("--verbose"));
+    child.args(args.verbose.then_some("--verbose")).args(Permission::passed_on());
     child.args(quiet.then_some("--quiet")).args(args.jobs.map(|jobs| format!("--jobs={jobs}")));
     child.args(args.accept.as_ref().map(|reason| format!("--accept={reason}")));
     child.args(args.search.map(|seeds| format!("--search={seeds}"))).arg("--").arg(path).stderr(Stdio::inherit());

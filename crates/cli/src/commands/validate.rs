@@ -10,9 +10,11 @@ use crate::shared::read::{self, Kind};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::table::count;
-use splitbrain_scenario::{Problem, ScenarioError, Seed};
+use splitbrain_scenario::{Problem, ScenarioError, Seed, isolation};
 
 pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure> {
+    isolation::start_nothing();
+
     let mut paths = Vec::new();
     for name in &args.scenarios {
         match catalog.expand(name)? {

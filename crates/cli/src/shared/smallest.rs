@@ -7,7 +7,7 @@ use crate::shared::write::{Destination, Format, claim, write_files};
 use serde_json::{Value, json};
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::run::{command, program, quoted_path};
+use splitbrain_report::run::{command, permission, program, quoted_path};
 use splitbrain_report::scenario::text;
 use splitbrain_report::smallest::{Failing, Shrunk, concise};
 use splitbrain_scenario::Scenario;
@@ -43,12 +43,12 @@ pub(crate) fn show(
     }
 
     let path = out.map_or(usual.as_path(), Destination::path);
-    let (path, program) = (quoted_path(&path.display().to_string()), program());
+    let (path, program, permission) = (quoted_path(&path.display().to_string()), program(), permission());
     print(&joined([
         format!("written    {path}"),
-        format!("repeat     {program} run {path}"),
-        format!("trace      {program} trace {path} --why"),
-        format!("view       {program} view {path}"),
+        format!("repeat     {program} run {path}{permission}"),
+        format!("trace      {program} trace {path} --why{permission}"),
+        format!("view       {program} view {path}{permission}"),
     ]))
 }
 

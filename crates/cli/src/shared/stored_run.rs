@@ -2,7 +2,7 @@
 
 use crate::shared::output::warn_once;
 use crate::shared::provenance;
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::run::{permission, program, quoted_path};
 use splitbrain_scenario::{Finished, Scenario, Seed};
 
 /// Why the run of a stored seed may not be the stored run.
@@ -47,7 +47,8 @@ impl Doubt {
 
     /// Prints a warning with the command that searches. `argument` is the file as that command names it.
     pub fn warn(&self, name: &str, argument: &str) {
-        warn_once(format!("{name}: {}; `{} replay {argument}` searches for its failure", self.words(), program()));
+        let replay = format!("{} replay {argument}{}", program(), permission());
+        warn_once(format!("{name}: {}; `{replay}` searches for its failure", self.words()));
     }
 }
 

@@ -58,6 +58,11 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
             config.args.iter().chain(config.env.keys()).chain(config.env.values()).any(|text| text.contains('\0'));
         require(!has_null, "args", "or `env` contains a null character, which no program can receive")?;
 
+        // This must come first: loading runs `unshare`, which a packed failure can replace.
+        if let Some(weakening) = config.weakening() {
+            require(weakening.may_load(), weakening.key(), weakening.explanation())?;
+        }
+
         let program = Program::load::<R>(config).map_err(|why| ("bin", why))?;
         let why = "needs a native program under the supervisor: remove it; a WASI module always has a page cache";
         require(!config.page_cache || matches!(program, Program::Supervised(_)), "page_cache", why)?;
@@ -94,8 +99,11 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         harness.allows_idle_faults = config.as_maelstrom;
         harness.seldom_differs = config.is_supervised();
         harness.availability = config.availability;
-        harness.warning = Program::is_unsupervised(config)
-            .then_some("without the supervisor, the program's own timers are not simulated; use `sim-clock`");
+        harness.warning = match config.weakening() {
+            Some(weakening) if !weakening.is_allowed() => Some(weakening.explanation()),
+            _ => Program::is_unsupervised(config)
+                .then_some("without the supervisor, the program's own timers are not simulated; use `sim-clock`"),
+        };
         // The program may be an interpreter, whose script is an argument.
         let scripts = config.args.iter().map(std::path::PathBuf::from).filter(|path| path.is_file());
         harness.executables = [config.bin.clone().into()].into_iter().chain(scripts).collect();

@@ -1,7 +1,7 @@
 //! The commands that reports print, quoted for the shell.
 
 use splitbrain_results::shell::{program, quoted, quoted_path};
-use splitbrain_scenario::{Finished, Scenario};
+use splitbrain_scenario::{Finished, Scenario, isolation};
 use std::fmt::Write;
 
 /// Returns a command for the same scenario and seed: `splitbrain run FILE --seed 7 --set k=v`.
@@ -34,7 +34,9 @@ pub fn command_on(verb: &str, scenario: &Scenario, options: &str) -> String {
         let _ = write!(text, " --only-plan {}", quoted(plan));
         overrides = others;
     }
-    for change in overrides {
+    // A stored run has its settings in its text, but the permission for them must be typed again.
+    let permission = Vec::from_iter(isolation::overrides().into_iter().filter(|change| !overrides.contains(change)));
+    for change in permission.iter().chain(overrides) {
         let _ = write!(text, " --set {}", quoted(change));
     }
     text

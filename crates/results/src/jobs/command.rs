@@ -1,6 +1,6 @@
 //! The words of the command that a shard runs.
 
-use crate::shell::{program, quoted, quoted_path};
+use crate::shell::{permission, program, quoted, quoted_path};
 use std::path::Path;
 
 const JOBS: &[&str] = &["--jobs", "-j", "-qj"];
@@ -80,7 +80,7 @@ impl ShardCommand {
 
     /// Returns the words of the merge for a shell.
     pub fn merge(&self) -> String {
-        format!("merge {}", quoted_path(&self.results))
+        format!("merge {}{}", quoted_path(&self.results), permission())
     }
 
     /// Returns the whole command for the user's shell.
