@@ -1,5 +1,6 @@
 // Writes the page of the site, and its catalog of lessons, scripts and scenarios: `node site/assemble.mjs FOLDER`.
 
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { load } from "./load.mjs";
@@ -21,12 +22,18 @@ const TITLE_MAX = 90;
 const site = process.argv[2];
 const { page, protocols } = await load(site);
 
-// The browser runs only the page's own script, whatever text a link has.
 const editor = readFileSync(`${site}/code.js`, "utf8");
 rmSync(`${site}/code.js`);
 /** @type {string} */
-const html = page().replace(/<script>\n("use strict";\n)?/, (/** @type {string} */ start) => start + editor);
-const script = html.slice(html.indexOf("<script>") + "<script>".length, html.lastIndexOf("</script>"));
+const whole = page().replace(/<script>\n("use strict";\n)?/, (/** @type {string} */ start) => start + editor);
+const input = whole.slice(whole.indexOf("<script>") + "<script>".length, whole.lastIndexOf("</script>"));
+
+// The download has a limit, and no visitor needs the comments.
+const esbuild = "site/editor/node_modules/.bin/esbuild";
+const script = execFileSync(esbuild, ["--minify-whitespace", "--charset=utf8"], { input, encoding: "utf8" });
+const html = whole.replace(input, () => script);
+
+// The browser runs only the page's own script, whatever text a link has.
 const policy = `default-src 'none'; script-src 'sha256-${createHash("sha256").update(script).digest("base64")}'; ` +
   "style-src 'unsafe-inline'; img-src blob: data:; connect-src 'self'; worker-src 'self'; base-uri 'none'";
 const head = `<meta http-equiv="Content-Security-Policy" content="${policy}">\n<title>`;
