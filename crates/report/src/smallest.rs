@@ -182,6 +182,11 @@ impl<'e> Failing<'e> {
         Some(Failing { entry, scenario: read, failed })
     }
 
+    /// Returns why the run fails.
+    pub fn reason(&self) -> &Reason {
+        &self.failed.reason
+    }
+
     /// See [`Found::shrinks_to_excerpt`].
     pub fn shrinks_to_excerpt(&self) -> bool {
         self.failed.shrinks_to_excerpt()

@@ -27,9 +27,9 @@ pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String>
 
     let failures: Vec<Value> = serde_json::from_str(failures).unwrap_or_default();
     on_status("repeating the last failure");
-    if let Some(failing) = failures.iter().find_map(|file| again(entry, &scenario, file.clone())) {
+    if let Some((failing, first_line)) = repeat(entry, &scenario, &failures) {
         let shrunk = failing.shrink(true, &mut |line| on_status(line));
-        return Ok(failure(&scenario, &shrunk, "The last failure is still there."));
+        return Ok(failure(&scenario, &shrunk, first_line));
     }
 
     let gone = if failures.is_empty() { "" } else { "The last failure is gone. " };
@@ -42,6 +42,26 @@ pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String>
     let shrunk = Shrunk::of_hunt(entry, &candidates, found, &mut |line| on_status(line));
     let shrunk = shrunk.ok_or_else(|| format!("seed {} failed only once: {}", found.seed, found.evidence))?;
     Ok(failure(&scenario, &shrunk, &format!("{gone}Run {} fails.", found.after)))
+}
+
+/// Returns a run of the last failure in which the present script fails too, and says whether its reason is the same.
+fn repeat<'e>(entry: &'e Entry, now: &Scenario, failures: &[Value]) -> Option<(Failing<'e>, &'static str)> {
+    let mut other = None;
+    for file in failures {
+        let Some(failing) = again(entry, now, file.clone()) else { continue };
+        let former = as_recorded(entry, file, &now.id);
+        if former.is_some_and(|former| former.reason() == failing.reason()) {
+            return Some((failing, "The last failure is still there."));
+        }
+        other.get_or_insert(failing);
+    }
+    Some((other?, "The last failure is gone, but its steps lead to a new one."))
+}
+
+/// Repeats a failure with the script that it carries.
+fn as_recorded<'e>(entry: &'e Entry, file: &Value, origin: &str) -> Option<Failing<'e>> {
+    let scenario = Scenario::parse(&file.to_string(), origin, &[]).ok()?;
+    Failing::of(entry, &scenario, scenario.file.seeds_to_run().first)
 }
 
 /// Repeats a failure with the present script, if it still fails.
