@@ -6,6 +6,7 @@ export function check(script: string, origin: string, failures: string): string;
 export class Playground {
   constructor(text: string, origin: string, seed: string, interventions: string);
   readonly branch: number;
+  readonly hasOwnSeed: boolean;
   ask(request: string): Uint8Array;
   free(): void;
 }

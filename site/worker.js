@@ -12,7 +12,7 @@ const METHODS = {
     const opened = new Playground(text, origin, seed, interventions);
     playground?.free();
     playground = opened;
-    return opened.branch;
+    return { branch: opened.branch, hasOwnSeed: opened.hasOwnSeed };
   },
   ask: (request) => playground?.ask(request),
   chart,

@@ -4,6 +4,7 @@ import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirro
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
+import { EditorState } from "@codemirror/state";
 import { EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 
@@ -14,24 +15,27 @@ export class Field {
    */
   constructor(parent, { onChange, onSubmit }) {
     const submit = { key: "Mod-Enter", run: () => (onSubmit(), true) };
-    const extensions = [
+    this.extensions = [
       lintGutter(), lineNumbers(), history(), indentOnInput(), bracketMatching(),
       javascriptLanguage, syntaxHighlighting(classHighlighter),
       keymap.of([submit, ...defaultKeymap, ...historyKeymap, indentWithTab]),
       EditorView.contentAttributes.of({ "aria-label": "The code. To leave it, press Escape and then Tab." }),
       EditorView.updateListener.of(({ docChanged }) => docChanged && onChange()),
     ];
-    this.view = new EditorView({ parent, extensions });
+    this.view = new EditorView({ parent, extensions: this.extensions });
   }
 
   get text() {
     return this.view.state.doc.toString();
   }
 
-  /** The user can undo this. */
-  set text(insert) {
-    if (insert === this.text) return;
-    this.view.dispatch({ changes: { from: 0, to: this.view.state.doc.length, insert }, scrollIntoView: true });
+  /**
+   * Shows another document. That is no change, and Undo cannot reach the former document.
+   * @param {string} doc
+   */
+  open(doc) {
+    this.view.setState(EditorState.create({ doc, extensions: this.extensions }));
+    this.view.dispatch({ effects: EditorView.scrollIntoView(0) });
   }
 
   /**

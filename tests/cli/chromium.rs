@@ -30,6 +30,9 @@ pub fn options(profile: &Path) -> Vec<String> {
 /// The usual width and height of a page, in pixels.
 pub const DESK: [u32; 2] = [1366, 768];
 
+/// A page in the background.
+pub struct Page(Option<Value>);
+
 /// A page in a browser. An exception in its scripts fails the test.
 pub struct Tab {
     browser: Child,
@@ -44,7 +47,7 @@ impl Tab {
         Tab::of_size(url, DESK)
     }
 
-    pub fn of_size(url: &str, [width, height]: [u32; 2]) -> Tab {
+    pub fn of_size(url: &str, size: [u32; 2]) -> Tab {
         let folder = tempfile::tempdir().unwrap();
         let mut shell = Command::new("sh");
         shell.args(["-c", r#"exec "$@" --remote-debugging-pipe 3<&0 4>&1 >/dev/null 2>&1"#, "sh"]).arg(program());
@@ -55,16 +58,37 @@ impl Tab {
 
         let downloads = json!({ "behavior": "allowAndName", "downloadPath": tab.folder.path(), "eventsEnabled": true });
         tab.call("Browser.setDownloadBehavior", downloads);
-        let target = tab.call("Target.createTarget", json!({ "url": "about:blank" }))["targetId"].take();
-        tab.session =
-            Some(tab.call("Target.attachToTarget", json!({ "targetId": target, "flatten": true }))["sessionId"].take());
+        tab.add_page(url, size);
+        tab
+    }
+
+    /// Goes to a new page of the same browser, which shares its storage. Returns the former page.
+    pub fn add_page(&mut self, url: &str, [width, height]: [u32; 2]) -> Page {
+        let former = Page(self.session.take());
+        let target = self.call("Target.createTarget", json!({ "url": "about:blank" }))["targetId"].take();
+        let mut attached = self.call("Target.attachToTarget", json!({ "targetId": target, "flatten": true }));
+        self.session = Some(attached["sessionId"].take());
 
         let size = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < height });
-        tab.call("Emulation.setDeviceMetricsOverride", size);
-        tab.call("Runtime.enable", json!({}));
-        tab.call("Page.enable", json!({}));
-        tab.visit(url);
-        tab
+        self.call("Emulation.setDeviceMetricsOverride", size);
+        self.call("Runtime.enable", json!({}));
+        self.call("Page.enable", json!({}));
+        self.visit(url);
+        former
+    }
+
+    /// Goes to another page, and leaves the present one in its place.
+    pub fn swap(&mut self, other: &mut Page) {
+        std::mem::swap(&mut self.session, &mut other.0);
+        self.call("Page.bringToFront", json!({}));
+    }
+
+    /// Closes the page at once, and opens a new one.
+    pub fn replace_page(&mut self, url: &str) {
+        let target = self.call("Target.getTargetInfo", json!({}))["targetInfo"]["targetId"].take();
+        self.session = None;
+        self.call("Target.closeTarget", json!({ "targetId": target }));
+        self.add_page(url, DESK);
     }
 
     pub fn visit(&mut self, url: &str) {
@@ -136,6 +160,11 @@ impl Tab {
 
     /// Clicks the middle of an element, and waits for the result.
     pub fn click(&mut self, selector: &str) {
+        self.click_only(selector);
+        self.wait_for("!document.body.dataset.busy");
+    }
+
+    pub fn click_only(&mut self, selector: &str) {
         let mut event = self.evaluate(&format!(
             "{{ const found = document.querySelector({}); found.scrollIntoView({{ block: 'nearest' }});
                 const box = found.getBoundingClientRect();
@@ -146,7 +175,6 @@ impl Tab {
             event["type"] = json!(kind);
             self.call("Input.dispatchMouseEvent", event.clone());
         }
-        self.wait_for("!document.body.dataset.busy");
     }
 
     pub fn press(&mut self, key: &str) {

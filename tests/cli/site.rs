@@ -39,7 +39,7 @@ fn link(content: &[u8]) -> String {
     serve() + &crate::scripts::fragment(content)
 }
 
-fn link_to(scenario: &str) -> String {
+pub fn link_to(scenario: &str) -> String {
     link(json!({ "version": 1, "text": scenario, "seed": "", "interventions": "[]" }).to_string().as_bytes())
 }
 
@@ -47,6 +47,12 @@ impl Tab {
     pub fn select(&mut self, id: &str, value: &str) {
         self.evaluate(&format!("byId('{id}').value = '{value}'; byId('{id}').dispatchEvent(new Event('change'))"));
         self.wait_for("!document.body.dataset.busy");
+    }
+
+    pub fn copy_link(&mut self) -> String {
+        self.click("#copy-link");
+        self.assert_visible("#notice");
+        self.evaluate("document.querySelector('#notice a').href").as_str().unwrap().to_owned()
     }
 
     pub fn run_edited(&mut self, scenario: &str) {
@@ -92,8 +98,7 @@ fn a_link_is_a_run_that_the_program_repeats() {
     tab.save_and_repeat("violated");
     let saved = tab.text("#status");
 
-    tab.click("#copy-link");
-    let mut other = Tab::open(tab.evaluate("document.querySelector('#status a').href").as_str().unwrap());
+    let mut other = Tab::open(&tab.copy_link());
     assert!(other.texts("#branches li").len() == 4 && other.text("#step").contains("VIOLATED"));
     other.save_and_repeat("violated");
     assert_eq!(other.text("#status").rsplit(' ').next(), saved.rsplit(' ').next());
@@ -231,8 +236,7 @@ fn a_visitor_breaks_a_script_and_the_program_repeats_the_link() {
     assert_eq!(tab.nodes("payments"), ["n2"]);
     tab.photograph("site-script");
 
-    tab.click("#copy-link");
-    let link = tab.evaluate("document.querySelector('#status a').href").as_str().unwrap().to_owned();
+    let link = tab.copy_link();
     let mut other = Tab::open(&link);
     other.wait_for("app.failure.isOpen");
 

@@ -314,6 +314,9 @@ fn the_lesson_in_which_the_reader_repairs_the_code() {
         tab.run_edited(&saves_vote("votedFor: node.votedFor"));
         assert!(tab.text("#lesson-result").starts_with("Solved."), "{}", tab.text("#lesson"));
         tab.assert_in_sight();
+
+        tab.click("#lesson-again");
+        assert_eq!(tab.drafts(), [("lesson repair".to_owned(), saves_vote("votedFor: node.votedFor"))]);
     });
 }
 

@@ -49,13 +49,19 @@ const SCRIPTS: [&str; 19] = [
 const SCRIPT_OF_FILE: &str = include_str!("page/typed/file.js");
 const SCRIPTS_OF_PLAY: [&str; 2] = [include_str!("page/typed/menu.js"), include_str!("page/typed/play.js")];
 const SCRIPT_OF_SERVER: &str = include_str!("page/typed/served.js");
-const SCRIPTS_OF_SITE: [&str; 7] = [
+const SCRIPTS_OF_SITE: [&str; 13] = [
     include_str!("page/typed/link.js"),
     include_str!("page/typed/door.js"),
     include_str!("page/typed/moves.js"),
     include_str!("page/typed/simulator.js"),
     include_str!("page/typed/lesson.js"),
+    include_str!("page/typed/written.js"),
+    include_str!("page/typed/drafts.js"),
+    include_str!("page/typed/draft-list.js"),
     include_str!("page/typed/editor.js"),
+    include_str!("page/typed/charts.js"),
+    include_str!("page/typed/places.js"),
+    include_str!("page/typed/address.js"),
     include_str!("page/typed/site.js"),
 ];
 

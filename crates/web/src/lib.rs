@@ -12,6 +12,7 @@ use splitbrain_report::chart::{Style, of_results};
 use splitbrain_report::charted::Results;
 use splitbrain_report::page::{Session, for_site};
 use splitbrain_report::problems;
+use splitbrain_scenario::design::{SCRIPT, ScriptFile};
 use splitbrain_scenario::{Problem, Scenario, ScenarioError, Seed, Strict, json_of};
 use std::sync::atomic::AtomicBool;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -51,7 +52,23 @@ fn built_in() -> Vec<Entry> {
 /// Reads a scenario, or a script if `origin` is the name of one.
 fn read(text: &str, origin: &str) -> Result<Scenario, String> {
     let text = scenario_text(&entries(), text, origin).map_err(in_words)?;
-    Scenario::parse_with_recovery(&text, origin, &[]).map_err(in_words)
+    Scenario::parse_with_recovery(&text, origin, &[]).map_err(|error| in_words(without_files(error, &text)))
+}
+
+/// Explains the error of a scenario that names the file of a script, which only the program can read.
+fn without_files(mut error: ScenarioError, text: &str) -> ScenarioError {
+    let document: Value = json_of(text).unwrap_or_default();
+    let Some(name) = document["protocol"].as_str() else { return error };
+    if !ScriptFile::is_named_by(name) || !document["config"][SCRIPT].is_null() {
+        return error;
+    }
+
+    for problem in error.problems.iter_mut().filter(|problem| problem.key == "protocol") {
+        problem.message = format!(
+            "found `{name}`, but the site cannot read files: paste the script, and put these keys under its `scenario`"
+        );
+    }
+    error
 }
 
 /// Returns the names of the built-in protocols.
@@ -100,6 +117,9 @@ pub struct Playground {
     /// The branch that has all interventions of the link.
     #[wasm_bindgen(readonly)]
     pub branch: u32,
+    /// Whether the seed is that of the scenario.
+    #[wasm_bindgen(readonly, js_name = hasOwnSeed)]
+    pub has_own_seed: bool,
 }
 
 #[wasm_bindgen]
@@ -114,11 +134,12 @@ impl Playground {
         let entry = find(&entries, &scenario).map_err(in_words)?;
         check_size(&scenario)?;
 
-        let seed = if seed.is_empty() { scenario.file.seeds_to_run().first } else { seed_of(seed)? };
+        let own_seed = scenario.file.seeds_to_run().first;
+        let seed = if seed.is_empty() { own_seed } else { seed_of(seed)? };
         let mut session = Session::showing(entry, &scenario, seed).map_err(in_words)?;
         session.events_max = EVENTS_MAX;
         let branch = session.branches.restore(interventions)?;
-        Ok(Playground { session, branch })
+        Ok(Playground { session, branch, has_own_seed: seed == own_seed })
     }
 
     /// Answers a request of the page, as the server of `play` does.
@@ -140,13 +161,21 @@ impl Playground {
 pub fn chart(scenario: &str, origin: &str, keys: &str) -> Result<String, String> {
     const ORIGIN: &str = "experiment.json";
 
+    // Only here do the errors of the scenario have the lines that the user has written.
+    let written = read(scenario, origin)?;
+    check_size(&written)?;
+    find(&entries(), &written).and_then(|entry| entry.load(written)).map_err(in_words)?;
+
     let mut file: Value = json_of(keys)?;
     let scenario = scenario_text(&entries(), scenario, origin).map_err(in_words)?;
     file["scenario"] = json_of(&scenario)?;
     let text = format!("{file:#}\n");
 
     let strict = Strict::<ExperimentFile>::parse(&text, ORIGIN);
-    let experiment = strict.and_then(|strict| Experiment::of(&entries(), strict, None)).map_err(in_words)?;
+    let experiment = strict.and_then(|strict| Experiment::of(&entries(), strict, None));
+    // The user has never seen the text of the experiment.
+    let without_lines = |error| in_words(ScenarioError { origin: "the chart".to_owned(), text: None, ..error });
+    let experiment = experiment.map_err(without_lines)?;
     let progress = |done, all| on_progress(done as f64, all as f64);
     let measured = match measure(&experiment, &mut Checkpoint::disabled(), 1, &AtomicBool::new(false), progress) {
         Ok(measured) => measured,

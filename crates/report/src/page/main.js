@@ -84,7 +84,7 @@ class App {
       if (this.failure.isOpen) return;
       const address = new URLSearchParams(location.hash.slice(1));
       address.set("step", run.steps[at].number);
-      history.replaceState(null, "", `#${address}`);
+      history.replaceState(history.state, "", `#${address}`);
     }, 200);
     this.redraw();
   }

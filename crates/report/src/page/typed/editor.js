@@ -1,62 +1,61 @@
 
-// The pane with the code of the run that is shown. The browser keeps every draft until the user discards it.
-
-/** The key of the drafts in the browser's storage, and how many stay there. */
-const DRAFTS = { key: "splitbrain-drafts", max: 20 };
-
-/** @typedef {{ text: string, origin: string }} Written A script with the name of its file, or a scenario. */
-
-/**
- * Returns what the user has written. A shrunk run carries its script.
- * @param {Start} start
- * @returns {Written}
- */
-function writtenOf({ text, origin }) {
-  try {
-    const { file, source } = JSON.parse(text).config.script;
-    if (isScript(file) && typeof source === "string") return { text: source, origin: file };
-  } catch {
-    // It is no such run.
-  }
-  return { text, origin };
-}
-
-/** @param {string} script */
-const aboutOf = (script) => /\babout:\s*(["'`])(.*?)\1/.exec(script)?.[2];
-
-/** @returns {[string, string][]} Each draft after the text that it has begun with, the latest first. */
-function storedDrafts() {
-  try {
-    return [...JSON.parse(localStorage.getItem(DRAFTS.key) ?? "[]")];
-  } catch {
-    return [];
-  }
-}
+// The pane with the code. It has one text, and saves each change at once. Runs read that text, and never write it.
 
 class Editor {
-  /** @type {Written} What the draft has begun with. */
-  shown = { text: "", origin: "" };
+  /** Its text is always that of the field. */
+  draft = unchanged({ text: "", origin: "" });
+  /** @type {{ texts: string[], seeds: string[] }} Each content of the field and of the box that gives the shown run. */
+  ran = { texts: [], seeds: [""] };
+  /** Called when the pane has another draft, or has opened or closed. */
+  onChange = () => {};
 
-  /** @param {() => void} onSubmit */
-  constructor(onSubmit) {
+  /**
+   * @param {Site} site
+   * @param {() => void} onSubmit
+   */
+  constructor(site, onSubmit) {
+    this.site = site;
+    this.seedBox = control("editor-seed", HTMLInputElement);
+    this.field = new Code.Field(byId("editor-text"), { onChange: () => this.save(), onSubmit });
+
     document.querySelector("main")?.prepend(byId("editor"));
-    this.field = new Code.Field(byId("editor-text"), { onChange: () => this.keepDraft(), onSubmit });
     byId("editor-run").addEventListener("click", onSubmit);
     byId("editor-close").addEventListener("click", () => this.toggle(false));
-    byId("editor-discard").addEventListener("click", () => (this.field.text = this.shown.text));
+    this.seedBox.addEventListener("input", () => this.describe());
   }
 
   /** @returns {Written} */
   get written() {
-    const { text } = this.field;
-    const callsProtocol = /(?<![\w"'-])protocol\s*\(\s*\{/.test(text);
-    if (!callsProtocol && !(isScript(this.shown.origin) && !/protocol"?\s*:/.test(text))) {
-      return { text, origin: "scenario" };
-    }
-    if (isScript(this.shown.origin) && aboutOf(text) === aboutOf(this.shown.text)) return { ...this.shown, text };
+    return { text: this.draft.text, origin: originOf(this.draft) };
+  }
 
-    const name = /^(?:(?:an?|the) )?([a-z\d]+)/.exec(aboutOf(text)?.toLowerCase() ?? "")?.[1];
-    return { text, origin: `${name ?? "script"}.js` };
+  /** Returns an ordinary run of what the pane has. */
+  get start() {
+    const { written } = this;
+    return { ...written, seed: isScript(written.origin) ? "" : this.seedBox.value.trim(), interventions: "[]" };
+  }
+
+  /** Returns whether the picture is a run of what the pane has. */
+  get isInPicture() {
+    const { text, origin, seed } = this.start;
+    return this.ran.texts.includes(text) && (isScript(origin) || this.ran.seeds.includes(seed));
+  }
+
+  get state() {
+    const [{ draft }, { drafts }] = [this, this.site];
+    if (draft.id === "") return "unchanged";
+    if (drafts.unsaved.has(draft)) return "unsaved";
+    if (drafts.rivalOf(draft)) return "outdated";
+    return drafts.present(draft) ? "saved" : "deleted";
+  }
+
+  /** Returns the id of the draft, if the list has it. */
+  get listedId() {
+    return ["unchanged", "deleted"].includes(this.state) ? undefined : this.draft.id;
+  }
+
+  get isOpen() {
+    return !byId("editor").hidden;
   }
 
   /** Returns whether there is no room for the picture next to the pane. */
@@ -68,46 +67,77 @@ class Editor {
   toggle(isOpen) {
     byId("editor").hidden = !isOpen;
     window.app?.redraw();
+    this.onChange();
   }
 
   /**
-   * Shows the code of a run, or the draft that has begun with it.
-   * @param {Start} start
+   * Shows another text. The former one needs no saving.
+   * @param {Draft} draft
    */
-  show(start) {
-    const written = writtenOf(start);
-    const isChecked = written.text === this.field.text;
-    const draft = storedDrafts().find(([first]) => first === written.text)?.[1];
-    this.shown = written;
-    control("editor-seed", HTMLInputElement).value = start.seed;
-    if (!isChecked) {
-      this.field.text = draft ?? written.text;
-      this.report("");
-    }
-    if (this.field.text !== written.text) this.toggle(true);
+  show(draft) {
+    this.draft = draft;
+    this.field.open(draft.text);
+    this.seedBox.value = "";
+    this.report("");
+    this.describe();
+    this.onChange();
+  }
+
+  /**
+   * Notes which run the picture has.
+   * @param {Written} start
+   * @param {string[]} seeds
+   */
+  noteRun(start, seeds) {
+    this.ran = { texts: [start.text, writtenOf(start).text].map(withPlainLineEnds), seeds };
     this.describe();
   }
 
-  keepDraft() {
-    const [first, { text }] = [this.shown.text, this.field];
-    const drafts = storedDrafts().filter(([other]) => other !== first);
-    if (text !== first) drafts.unshift([first, text]);
-    try {
-      localStorage.setItem(DRAFTS.key, JSON.stringify(drafts.slice(0, DRAFTS.max)));
-    } catch {
-      this.report("This browser cannot keep the draft, so a reload would lose it.");
-    }
-    this.describe();
+  save() {
+    this.followName();
+    const [{ draft }, former] = [this, this.listedId];
+    draft.text = this.field.text;
+    draft.changed = Date.now();
+    this.site.drafts.save(draft);
+    if (draft.id !== former) this.onChange();
+  }
+
+  /** Goes on with a later version that has the same text, such as one with another name. */
+  followName() {
+    const { drafts } = this.site;
+    if (this.draft.id === "" || drafts.unsaved.has(this.draft)) return;
+    const present = drafts.present(this.draft);
+    if (present?.text === this.draft.text) this.draft = present;
   }
 
   describe() {
+    this.followName();
+    const [{ draft, state }, { language }] = [this, this.site];
+    setText("editor-name", draft.name);
+    setText("editor-state", DRAFT_WORDS[state][language]);
+    setText("editor-original", DRAFT_WORDS.original[language]);
+    setText("editor-follow", DRAFT_WORDS.follow[language]);
+    byId("editor").dataset.state = state;
+    byId("editor-original").hidden = state === "unchanged" || draft.source === "";
+    byId("editor-follow").hidden = state !== "outdated";
+
     const isOfScript = isScript(this.written.origin);
     const [page, textContent] =
       isOfScript ? ["scripts", "How to write a script"] : ["scenarios", "The keys of a scenario"];
     Object.assign(byId("editor-help"), { href: `manual/${page}.html`, textContent });
-    byId("editor-run").textContent = isOfScript ? "Check" : "Run";
-    byId("editor-seed").hidden = isOfScript;
-    byId("editor-discard").hidden = this.field.text === this.shown.text;
+    setText("editor-run", isOfScript ? "Check" : "Run");
+    this.seedBox.hidden = isOfScript;
+    byId("editor-stale").hidden = this.isInPicture;
+  }
+
+  /**
+   * Shows why the code cannot run, or why its check has ended. What that check has found so far stays.
+   * @param {string} error
+   */
+  fail(error) {
+    this.report(byId("editor-result").textContent.replace(/…$/, ""));
+    setText("editor-problem", error);
+    this.mark(error);
   }
 
   /**

@@ -79,6 +79,14 @@ class Course {
     return { text, origin: script ? `${script.name}.js` : name, seed: "", interventions: "[]" };
   }
 
+  /** Returns the text for the editor. A repair goes on with its latest draft. */
+  get text() {
+    const { lesson, site } = this;
+    const source = lesson.script ? `lesson=${lesson.name}` : "";
+    const draft = this.asksForRepair ? site.drafts.ofSource(source) : undefined;
+    return draft ?? unchanged({ ...this.start, name: `lesson ${lesson.name}`, source });
+  }
+
   /** Begins the current step. */
   begin() {
     [this.state, this.hint] = [this.step && !this.step.do ? "plays" : "asks", undefined];
@@ -92,6 +100,7 @@ class Course {
     this.place++;
     if (this.asksForRepair) [this.witness, this.nodes] = [this.site.start, window.app.run.nodes];
     else if (!this.step) await this.site.open(this.start);
+    if (!this.step && !this.site.editor.listedId) this.site.editor.show(this.text);
     this.begin();
   }
 
@@ -244,10 +253,7 @@ class Course {
       edit: LESSON_WORDS.edit[language],
       again: LESSON_WORDS.again[language],
     };
-    for (const [part, text] of Object.entries(texts)) {
-      // A screen reader would repeat a text that is set again.
-      if (byId(`lesson-${part}`).textContent !== text) byId(`lesson-${part}`).textContent = text;
-    }
+    for (const [part, text] of Object.entries(texts)) setText(`lesson-${part}`, text);
 
     [byId("lesson-next").hidden, byId("lesson-edit").hidden] = [!isDone, !this.asksForRepair];
     byId("lesson").lang = language === "zh" ? "zh-CN" : "en";

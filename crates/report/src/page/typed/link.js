@@ -56,3 +56,17 @@ async function inflate(packed) {
   }
   return new Blob(pieces);
 }
+
+/**
+ * Runs a scenario that is not in the picture, because a link has the seed and the digest of its run.
+ * @param {Start} start
+ * @param {Simulator} simulator
+ * @returns {Promise<Start>}
+ */
+async function withDigest(start, simulator) {
+  /** @type {Ask} */
+  const ask = async (request) => new Response(await simulator.call("ask", JSON.stringify(request)));
+  const { branch } = await simulator.open(start);
+  const { seed, digest } = (await fetchBranch(ask, branch)).run.about;
+  return { ...start, seed: seed ?? "", digest };
+}

@@ -27,6 +27,15 @@ class Simulator {
     return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
   }
 
+  /**
+   * Replaces the scenario and its branches.
+   * @param {Start} start
+   * @returns {Promise<{ branch: number, hasOwnSeed: boolean }>}
+   */
+  open({ text, origin, seed, interventions }) {
+    return this.call("open", text, origin, seed, interventions);
+  }
+
   start() {
     const worker = new Worker("worker.js", { type: "module" });
     worker.addEventListener("error", () => this.stop("the simulator cannot be loaded: this page needs a web server"));

@@ -1,24 +1,15 @@
 
 // Starts the page of the static site: it adds a front door, lessons, an editor, charts and links to the page of `play`.
 
-/** In milliseconds. Nobody has agreed to wait for the run of a link. */
-const LINK_TIME_MAX = 20_000;
-
-/** The charts that the site offers: the path that varies, its values, and the other keys of the experiment. */
-const AXES = {
-  loss: { values: "0:0.5:0.1" },
-  crashed: { values: "0,1,2", from: "1s" },
-  nodes: { values: "3,5,7" },
-  "network.latency": { values: "1ms,10ms,30ms" },
-};
-
-const TITLE = document.title;
-
 class Site {
   simulator = new Simulator();
   /** Charts and checks have a worker of their own, so that the end of one keeps the branches. */
   helper = new Simulator();
-  editor = new Editor(() => this.work(() => this.submit(), document.querySelector("#editor .problem")));
+  drafts = new Drafts();
+  list = new DraftList(this);
+  editor = new Editor(this, () => this.work(() => this.submit(), true));
+  charts = new Charts(this);
+  address = new Address(this);
   /** The runs in which the script has failed last, as JSON. A check begins with them. */
   failures = "[]";
   /** @type {Language} */
@@ -29,14 +20,15 @@ class Site {
   playground;
   /** @type {Course | undefined} */
   course;
-  /** What the address names, without its step. */
-  address = "";
 
   /** @param {Catalog} catalog */
   constructor(catalog) {
     this.catalog = catalog;
+    this.places = new Places(this);
+    this.drafts.convertOldList(this.places.originals);
     this.offer();
     this.listen();
+    this.listenToDrafts();
   }
 
   get branch() {
@@ -52,134 +44,105 @@ class Site {
 
   offer() {
     fillDoor(this.catalog, this.language);
-    byId("chart-path").replaceChildren(...Object.keys(AXES).map((path) => new Option(path)));
-    control("chart-values", HTMLInputElement).value = AXES.loss.values;
     control("language", HTMLSelectElement).value = this.language;
+    this.showDrafts();
   }
 
   listen() {
-    /** @type {(id: string, task: () => unknown, type?: string) => void} */
-    const on = (id, task, type = "click") => byId(id).addEventListener(type, () => this.work(task));
-    const value = (/** @type {string} */ id) => /** @type {HTMLInputElement} */ (byId(id)).value;
+    /** @type {(id: string, task: () => unknown) => void} */
+    const on = (id, task) => byId(id).addEventListener("click", () => this.work(task));
+    const menu = control("examples", HTMLSelectElement);
 
-    on("examples", () => this.openExample(value("examples")), "change");
-    on("edit", () => this.edit());
-    on("lesson-edit", () => this.edit());
+    menu.addEventListener("change", () => {
+      const { value } = menu;
+      this.address.goTo(() => this.places.openChoice(value));
+    });
+    byId("edit").addEventListener("click", () => this.edit());
+    byId("lesson-edit").addEventListener("click", () => this.edit());
     on("copy-link", () => this.copyLink());
     on("lesson-next", () => this.course?.next());
     on("lesson-again", () => {
       const { lesson, step, asksForRepair, place } = /** @type {Course} */ (this.course);
       return this.teach(lesson.name, step || asksForRepair ? 0 : place);
     });
-
-    on("to-chart", () => control("charts", HTMLDialogElement).showModal());
-    on("chart-draw", () => this.draw(value("chart-path"), value("chart-values"), value("chart-metric")));
-    byId("chart-path").addEventListener("change", () => {
-      control("chart-values", HTMLInputElement).value = AXES[/** @type {"loss"} */ (value("chart-path"))].values;
-    });
-    byId("charts").addEventListener("close", () => this.helper.stop("the chart was stopped"));
     for (const stop of document.querySelectorAll(".stop")) stop.addEventListener("click", () => this.stop());
+    byId("notice-close").addEventListener("click", () => this.tell());
 
     byId("language").addEventListener("change", () => {
-      this.language = value("language") === "zh" ? "zh" : "en";
+      this.language = control("language", HTMLSelectElement).value === "zh" ? "zh" : "en";
       this.offer();
       this.course?.draw();
     });
-    window.addEventListener("hashchange", () => addressOf(location.hash) !== this.address && this.followAddress());
+  }
+
+  listenToDrafts() {
+    const { address, drafts, editor, list } = this;
+    drafts.onWrite = () => this.showDrafts();
+    drafts.onCopy = (former, name) =>
+      this.tell(list.say("copied").replaceAll(/\{\w+\}/g, (word) => (word === "{name}" ? name : former)));
+    editor.onChange = () => address.write();
+
+    // A page in the cache of Back has missed the events of the storage.
+    for (const type of ["storage", "pageshow"]) {
+      window.addEventListener(type, () => {
+        this.showDrafts();
+        list.refresh();
+      });
+    }
+    byId("editor-original").addEventListener("click", () => address.goTo(() => this.places.openOriginal()));
+    byId("editor-follow").addEventListener("click", () => editor.show(drafts.rivalOf(editor.draft) ?? editor.draft));
+  }
+
+  showDrafts() {
+    this.editor.describe();
+    this.list.drawSummary();
+    this.list.drawWarning();
+    if (window.app) this.address.write();
+  }
+
+  /**
+   * Shows a message that is in sight in every view. Without a text, it hides the last one.
+   * @param {(string | Node)[]} parts
+   */
+  tell(...parts) {
+    byId("notice-text").replaceChildren(...parts);
   }
 
   stop() {
-    if (this.playground?.isHunting) return void (this.playground.isHunting = false);
-    const isHelping = this.helper.waiting.length > 0;
-    (isHelping ? this.helper : this.simulator).stop("the computation was stopped");
+    if (this.playground?.isHunting || this.helper.waiting.length > 0) this.stopSearch();
+    else this.simulator.stop("the computation was stopped");
+  }
+
+  /** Ends a hunt, a check or a chart. The branches stay. */
+  stopSearch() {
+    if (this.playground) this.playground.isHunting = false;
+    if (this.helper.waiting.length > 0) this.helper.stop("the computation was stopped");
   }
 
   /**
    * Does one thing at a time, and shows its error where the user is looking.
    * @param {() => unknown} task
-   * @param {Element | null} [ofEditor] The place for the errors of the code.
    */
-  async work(task, ofEditor) {
-    if (document.body.dataset.busy) return;
+  async work(task, isOfEditor = false) {
+    // With this value, the page says that the user must wait.
+    if (document.body.dataset.busy) return void (document.body.dataset.busy = "awaited");
     document.body.dataset.busy = "true";
+    this.tell();
     for (const problem of document.querySelectorAll(".problem")) problem.textContent = "";
     try {
       await task();
     } catch (error) {
-      const place = ofEditor ?? document.querySelector("dialog[open] .problem") ?? byId("problem");
-      place.textContent = error instanceof Error ? error.message : String(error);
-      if (ofEditor) {
-        this.editor.report("");
-        this.editor.mark(place.textContent);
-      }
+      if (isOfEditor) this.editor.fail(messageOf(error));
+      else (document.querySelector("dialog[open] .problem") ?? byId("problem")).textContent = messageOf(error);
     }
     delete document.body.dataset.busy;
-  }
-
-  /** Shows what the address names. If that fails, it shows the first lesson together with the error. */
-  followAddress() {
-    const asked = new URLSearchParams(location.hash.slice(1));
-    const first = this.catalog.lessons[0].name;
-    this.address = addressOf(location.hash);
-
-    return this.work(async () => {
-      try {
-        if (asked.has("run")) await this.openLink(asked);
-        else if (asked.has("script")) await this.openExample(`${asked.get("script")}.js`);
-        else if (asked.has("lesson")) await this.teach(asked.get("lesson") ?? first);
-        else await this.openDoor();
-      } catch (error) {
-        await this.teach(first);
-        throw error;
-      }
-    });
-  }
-
-  /** @param {URLSearchParams} asked */
-  async openLink(asked) {
-    const start = await unpackLink(asked.get("run") ?? "");
-    const why = `the run of this link takes more than ${LINK_TIME_MAX / 1000} s, so it was stopped`;
-    const limit = setTimeout(() => this.simulator.stop(why), LINK_TIME_MAX);
-    await this.explore(start).finally(() => clearTimeout(limit));
-    if (isScript(this.editor.shown.origin) && !this.editor.coversRun) this.editor.toggle(true);
-    if (asked.has("step")) window.app.select(window.app.run.stepNumbered(Number(asked.get("step"))));
-
-    if (start.digest !== window.app.run.about.digest) {
-      const differs = start.digest ? "differs" : "may differ";
-      this.playground?.say(`Another version has made this link, and its run ${differs}. To search again, choose ` +
-        "Find a failure from here.");
-    }
-  }
-
-  /** @param {string} name */
-  async openExample(name) {
-    const { lessons, scripts, examples } = this.catalog;
-    const lesson = lessons.find((each) => `lesson=${each.name}` === name);
-    if (lesson) return this.teach(lesson.name);
-
-    const script = scripts.find((each) => `${each.name}.js` === name);
-    const text = (script ?? examples.find((each) => each.name === name))?.text;
-    const origin = script ? name : `scenarios/${name}.json`;
-    if (text) await this.explore({ text, origin, seed: "", interventions: "[]" });
-    else if (name) throw new Error(`unknown script \`${name}\`, expected ${scripts.map((each) => each.name)}`);
-    if (script) this.editor.toggle(true);
-  }
-
-  async openDoor() {
-    this.editor.toggle(false);
-    await this.open(DOOR, null, true);
-    control("speed", HTMLSelectElement).value = "0.03";
-    // Nothing is sent before the first election.
-    const { player, run } = window.app;
-    player.stopAt(run.steps[run.messages[0].sent].time);
-    player.setPlaying(!matchMedia("(prefers-reduced-motion)").matches);
   }
 
   /** @param {Lesson} lesson */
   goOnAfter(lesson) {
     const { lessons } = this.catalog;
     const next = lessons[lessons.indexOf(lesson) + 1];
-    return next ? this.teach(next.name) : this.openExample("saga.js");
+    return next ? this.teach(next.name) : this.places.openChoice("saga.js");
   }
 
   /** @param {Start} start */
@@ -199,16 +162,22 @@ class Site {
     const course = Object.assign(new Course(lesson, this), { place });
     this.editor.toggle(false);
     await this.open(course.start, course);
+    this.editor.show(course.text);
     course.begin();
   }
 
   /**
-   * Replaces the scenario. After an error, the former one stays.
+   * Replaces the scenario in the picture. After an error, the former one stays.
    * @param {Start} start
    * @param {Course | null | undefined} course
    */
   async open(start, course = this.course, isDoor = false) {
-    const branch = await this.simulator.call("open", start.text, start.origin, start.seed, start.interventions);
+    // The worker would explain the new run instead of the one in the picture.
+    clearTimeout(this.playground?.explaining);
+    const { branch, hasOwnSeed } = await this.simulator.open(start).catch((error) => {
+      if (!this.simulator.hasEnded) this.playground?.explainSoon();
+      throw error;
+    });
     const first = await fetchBranch(this.ask, branch).catch((error) => {
       // The worker has already dropped the former branches.
       this.simulator.stop("");
@@ -229,9 +198,9 @@ class Site {
     window.app.player.quiet = course ? QUIET_IN_LESSONS : PACE.quiet;
 
     this.course = course ?? undefined;
-    this.editor.show(start);
+    this.editor.noteRun(start, hasOwnSeed ? ["", start.seed] : [start.seed]);
     document.querySelector("aside")?.scrollTo(0, 0);
-    await this.noteAddress();
+    await this.address.noteRun();
   }
 
   /** @param {Playground} playground */
@@ -240,7 +209,7 @@ class Site {
     playground.onPresent = () => {
       const { run, interventions } = playground.shown;
       this.start = { ...this.start, seed: run.about.seed ?? "", interventions, digest: run.about.digest };
-      this.noteAddress();
+      this.address.noteRun();
     };
     playground.admits = (words) => {
       document.body.toggleAttribute("data-door", false);
@@ -252,46 +221,48 @@ class Site {
     return playground;
   }
 
-  async noteAddress() {
-    const [start, lesson] = [this.start, document.body.dataset.lesson];
-    const packed = lesson || "door" in document.body.dataset ? undefined : await packLink(start);
-    if (start !== this.start) return;
-
-    this.address = lesson ? `lesson=${lesson}` : packed ? `run=${packed}` : "";
-    history.replaceState(null, "", `#${this.address}`);
-    if ("door" in document.body.dataset) document.title = TITLE;
-  }
-
+  /** Copies a link to the run in the picture. If the editor has another text, the link has a run of that. */
   async copyLink() {
-    const packed = await packLink(this.start);
-    if (!packed) throw new Error("this scenario is too long for a link: use Save instead");
+    const { isInPicture } = this.editor;
+    const packed = await packLink(isInPicture ? this.start : await withDigest(this.editor.start, this.helper));
+    if (!packed) throw new Error("this text is too long for a link: use Save, or download it from Drafts");
 
     const { run, diagram } = window.app;
-    const link = new URL(`#run=${packed}&step=${run.steps[diagram.selected].number}`, location.href).href;
+    const step = isInPicture ? `&step=${run.steps[diagram.selected].number}` : "";
+    const link = new URL(`#run=${packed}${step}`, location.href).href;
     // Without HTTPS there is no clipboard.
     const isCopied = await navigator.clipboard?.writeText(link).then(() => true, () => false);
-    if (this.editor.coversRun) this.editor.toggle(false);
-    this.playground?.say(isCopied ? "Copied: " : "Copy this: ");
-    byId("status").append(Object.assign(element("a", "the link to this run"), { href: link }));
+    const words = isInPicture ? "the link to this run" : "the link to a run of the text in Edit, not to the picture";
+    this.tell(isCopied ? "Copied: " : "Copy this: ", Object.assign(element("a", words), { href: link }));
   }
 
   edit() {
-    window.app.player.pause();
-    this.editor.toggle(true);
+    window.app?.player.pause();
+    if (!("door" in document.body.dataset)) return this.editor.toggle(true);
+    return this.address.goTo(async () => {
+      await this.places.openChoice("door");
+      this.editor.toggle(true);
+    });
   }
 
   /** Runs the scenario in the editor, or checks its script. */
   async submit() {
     const { editor } = this;
-    const { written } = editor;
+    const { start } = editor;
     window.app.player.pause();
     editor.report("");
-    if (this.course?.asksForRepair) return this.course.tryRepair(written.text);
-    if (isScript(written.origin)) return this.check(written);
+    if (this.course?.asksForRepair) return this.course.tryRepair(start.text);
+    if (isScript(start.origin)) return this.check(start);
 
-    const seed = control("editor-seed", HTMLInputElement).value.trim();
-    await this.explore({ ...written, seed, interventions: "[]" });
+    await this.explore(start);
+    if (editor.ran.seeds[0] !== "") editor.report(`The seed ${start.seed} of the box replaces that of the text.`);
     if (editor.coversRun) editor.toggle(false);
+
+    // A shrunk file stays in the list, and the user goes on with its script.
+    const script = writtenOf(start);
+    if (script.text === start.text || !editor.isInPicture) return;
+    this.tell(`This is the script of the file, which stays in Drafts as “${editor.draft.name}”.`);
+    editor.show(unchanged(script));
   }
 
   /**
@@ -306,55 +277,25 @@ class Site {
       byId("editor-result").textContent = `${doing}: ${done} of ${all} seeds…`;
       setAll(byId("editor-progress"), { value: done, max: all });
     };
-    const former = origin === editor.shown.origin ? this.failures : "[]";
+    const former = origin === writtenOf(this.start).origin ? this.failures : "[]";
     /** @type {Checked} */
     const { verdict, report, scenario, failures } = JSON.parse(await helper.call("check", text, origin, former));
 
-    // The user may have typed on meanwhile.
-    const draft = editor.field.text;
     const start = scenario ? { text: scenario, origin: origin.slice(0, -".js".length) } : { text, origin };
     await this.explore({ ...start, seed: "", interventions: "[]" });
     window.app.player.pause();
-    editor.field.text = draft;
     editor.report(report, verdict);
     this.failures = failures ?? "[]";
   }
-
-  /**
-   * @param {string} path
-   * @param {string} values
-   * @param {string} metric
-   */
-  async draw(path, values, metric) {
-    const keys = { ...AXES[/** @type {"loss"} */ (path)], values: undefined, x: { path, values }, metric };
-    this.helper.onProgress = (done, all) => setAll(byId("chart-progress"), { value: done, max: all });
-    byId("chart-result").replaceChildren();
-    const { origin } = writtenOf(this.start);
-    const answer = await this.helper.call("chart", this.chartedText(), origin, JSON.stringify(keys));
-    const { svg, csv, experiment } = JSON.parse(answer);
-
-    // As an image, the picture can run no script.
-    const url = (/** @type {string} */ text, type = "text/plain") => URL.createObjectURL(new Blob([text], { type }));
-    const picture = Object.assign(element("img"), { src: url(svg, "image/svg+xml"), alt: `${metric} by ${path}` });
-    const files = [["chart.svg", picture.src], ["chart.csv", url(csv)], ["experiment.json", url(experiment)]];
-    const links = files.map(([download, href]) => Object.assign(element("a", download), { href, download }));
-    byId("chart-result").append(picture, ...links);
-  }
-
-  /** A lesson has no clients, and a chart needs them. */
-  chartedText() {
-    if (!this.course?.lesson.scenario) return writtenOf(this.start).text;
-    return JSON.stringify({ ...JSON.parse(this.start.text), workload: undefined });
-  }
 }
 
-/** @param {string} hash */
-function addressOf(hash) {
-  return hash.slice(1).replace(/(^|&)step=\d+/, "");
+/** @param {unknown} error */
+function messageOf(error) {
+  return error instanceof Error ? error.message : String(error);
 }
 
 startPage(async () => {
   const site = new Site(await (await fetch("catalog.json")).json());
-  await site.followAddress();
+  await site.address.follow();
   if (!window.app) throw new Error(byId("problem").textContent);
 }, false);

@@ -86,6 +86,16 @@ interface Lesson {
 interface Example { name: string; group: string; title: string; text: string }
 interface Catalog { lessons: Lesson[]; scripts: Script[]; examples: Example[] }
 
+/**
+ * A text of the editor. Its `id` is empty until its first change, and `key` is that of its stored version, if any.
+ * `origin` and `about` are those of the text that it has begun with, and `source` names that example, if it is one.
+ * `changed` is in milliseconds since 1970. `oldPair` is the JSON of its entry in the old list, until it is converted.
+ */
+interface Draft {
+  id: string; key: string; name: string; text: string; origin: string; about: string; source: string; changed: number;
+  oldPair?: string;
+}
+
 /** The result of `crates/web/src/check.rs`. */
 interface Checked { verdict: string; report: string; scenario?: string; failures?: string }
 
@@ -93,7 +103,8 @@ interface Checked { verdict: string; report: string; scenario?: string; failures
 declare namespace Code {
   class Field {
     constructor(parent: HTMLElement, handlers: { onChange: () => void; onSubmit: () => void });
-    text: string;
+    readonly text: string;
+    open(text: string): void;
     mark(problems: { line: number; message: string }[]): void;
   }
 }
