@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::host::Inheritance;
+use splitbrain_core::node::host::is_inherited;
 use splitbrain_core::node::{Nanos, SortedMap};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
@@ -53,7 +53,7 @@ impl HostConfig {
 
     /// Returns the variables that every native program starts with. Any other one of the user could be a secret.
     pub fn inherited(&self) -> Environment {
-        let is_needed = |(name, _): &(OsString, OsString)| Inheritance::Few.includes(&name.to_string_lossy());
+        let is_needed = |(name, _): &(OsString, OsString)| is_inherited(&name.to_string_lossy());
         let mut variables: Environment = std::env::vars_os().filter(is_needed).collect();
 
         for (name, value) in &self.variables {

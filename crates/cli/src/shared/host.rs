@@ -98,9 +98,8 @@ impl Differences {
             .filter(|(_, (old, new))| old != new)
             .map(|(name, (old, new))| format!("{name} is `{new}` instead of `{old}`"));
 
-        let passed = |record: &HostRecord| record.other_variables.clone().unwrap_or_default();
-        let lacking = Vec::from_iter(passed(recorded).difference(&passed(now)).map(|name| format!("`{name}`")));
-        let lacking = (!lacking.is_empty()).then(|| format!("these variables are not set: {}", lacking.join(", ")));
+        let lacking = Vec::from_iter(recorded.other_variables.iter().flatten().map(|name| format!("`{name}`")));
+        let lacking = (!lacking.is_empty()).then(|| format!("programs no longer inherit {}", lacking.join(", ")));
         Differences {
             of_programs,
             of_machine: changed

@@ -22,50 +22,16 @@ pub const LOCATIONS: [&str; 14] = [
     "LD_PRELOAD",
 ];
 
-/// The variables that change what runtimes do. Nobody keeps a secret in them, unlike in `JAVA_TOOL_OPTIONS`.
-const SETTINGS: &str = "LANG LANGUAGE LC_ALL LC_COLLATE LC_CTYPE LC_MESSAGES LC_NUMERIC LC_TIME TZ USER \
-    GLIBC_TUNABLES MALLOC_ARENA_MAX GODEBUG GOGC GOMAXPROCS GOMEMLIMIT GOTRACEBACK NODE_ENV UV_THREADPOOL_SIZE \
-    PYTHONDEVMODE PYTHONFAULTHANDLER PYTHONHASHSEED PYTHONIOENCODING PYTHONMALLOC PYTHONNOUSERSITE PYTHONOPTIMIZE \
-    PYTHONPYCACHEPREFIX PYTHONUNBUFFERED PYTHONUTF8 PYTHONWARNINGS RUST_BACKTRACE RUST_LOG RUST_MIN_STACK \
-    TOKIO_WORKER_THREADS";
-
-/// The variables that servers inherit. All others would make a run depend on the terminal.
-const OF_SERVERS: [&str; 9] =
+/// The variables that programs inherit. Any other could be a secret, and would make a run depend on the terminal.
+const INHERITED: [&str; 9] =
     ["PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "JAVA_HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "PYENV_VERSION"];
-
-/// The variables that differ between two terminals. The size of the environment decides the addresses on the stack.
-const VOLATILE: &str = "_ PWD OLDPWD TMPDIR SHLVL DISPLAY WINDOWID COLUMNS LINES TMUX TMUX_PANE STY GPG_TTY TERM";
-const VOLATILE_PREFIXES: [&str; 4] = ["SSH_", "XDG_SESSION", "DBUS_", "TERM_"];
 
 /// The name of the processor that is the same on every host.
 pub const FIXED_CPU: &str = "simulated";
 
-/// Which variables of the user a program gets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Inheritance {
-    /// Those of servers.
-    Few,
-    /// All but those of the terminal.
-    Most,
-}
-
-impl Inheritance {
-    pub fn includes(self, name: &str) -> bool {
-        let is_volatile = || is_among(name, VOLATILE) || VOLATILE_PREFIXES.iter().any(|start| name.starts_with(start));
-        match self {
-            Inheritance::Few => OF_SERVERS.contains(&name),
-            Inheritance::Most => !is_volatile(),
-        }
-    }
-}
-
-fn is_among(name: &str, names: &str) -> bool {
-    names.split(' ').any(|other| other == name)
-}
-
-/// Returns whether a file may have the value of a variable. Any other one could be a secret.
-pub fn shapes_runs(name: &str) -> bool {
-    LOCATIONS.contains(&name) || is_among(name, SETTINGS)
+/// Returns whether programs get this variable of the user.
+pub fn is_inherited(name: &str) -> bool {
+    INHERITED.contains(&name)
 }
 
 /// All that a run of programs depends on, besides its scenario and its seed.
@@ -76,7 +42,7 @@ pub struct HostRecord {
     pub folder: String,
     /// The inherited variables that shape a run.
     pub variables: BTreeMap<String, String>,
-    /// The names of the other inherited variables. `None` if the programs inherit only a few.
+    /// In the files of earlier releases: the names of further variables that a program has inherited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub other_variables: Option<BTreeSet<String>>,
     pub user: u32,
@@ -94,12 +60,6 @@ pub struct HostRecord {
     pub is_packed: bool,
     /// A hash of each file that a program has read. Paths that begin with `./` are in the folder.
     pub files: BTreeMap<String, String>,
-}
-
-impl HostRecord {
-    pub fn inheritance(&self) -> Inheritance {
-        if self.other_variables.is_some() { Inheritance::Most } else { Inheritance::Few }
-    }
 }
 
 /// How much a program has learned about a path.

@@ -4,7 +4,7 @@
 //! same files as the user's own.
 
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::host::{FIXED_CPU, HostRecord, Inheritance, LOCATIONS};
+use splitbrain_core::node::host::{FIXED_CPU, HostRecord, LOCATIONS, is_inherited};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -28,7 +28,7 @@ pub(crate) fn restore(record: &HostRecord, scenario: &mut Map<String, Value>) {
 
     let text = |text: std::ffi::OsString| text.to_string_lossy().into_owned();
     let all = std::env::vars_os().map(|(name, value)| (text(name), text(value)));
-    let present: Variables = all.filter(|(name, _)| Inheritance::Few.includes(name)).collect();
+    let present: Variables = all.filter(|(name, _)| is_inherited(name)).collect();
     let changes = changes(record, &present);
     match changes.is_empty() {
         true => host.remove("variables"),
@@ -40,7 +40,7 @@ pub(crate) fn restore(record: &HostRecord, scenario: &mut Map<String, Value>) {
 fn changes<'a>(record: &'a HostRecord, present: &'a Variables) -> BTreeMap<&'a str, Option<&'a String>> {
     let keeps_locations = !record.is_packed && !finds_the_same(record, present);
     // The user's own value can stand in only for a variable that programs inherit.
-    let is_kept = |name: &str| keeps_locations && LOCATIONS.contains(&name) && Inheritance::Few.includes(name);
+    let is_kept = |name: &str| keeps_locations && LOCATIONS.contains(&name) && is_inherited(name);
 
     let differs = |name: &&String| !is_kept(name) && record.variables.get(*name) != present.get(*name);
     let names = record.variables.keys().chain(present.keys()).filter(differs);
