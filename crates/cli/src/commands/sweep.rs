@@ -204,7 +204,7 @@ fn one(
     is_over: &dyn Fn() -> bool,
     mut files: Option<&mut Provisional>,
 ) -> Result<(SweepReport, Option<SweepReport>), Failure> {
-    let Swept { opened, baseline, set, .. } = swept;
+    let Swept { opened, set, .. } = swept;
     let (id, seeds, is_shard) = (&opened.scenario.id, swept.seeds(args), session.is_shard());
     let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
     // Shards must agree on where they can stop.
@@ -249,25 +249,36 @@ fn one(
     printed?;
     progress.clear();
 
-    // Use exactly the seeds that ran with faults. A shard stops only where all shards have had equally many.
-    let covered = u128::from(report.count) * u128::from(session.journal.shard().count);
-    let covered = if report.count == total { seeds.count() } else { covered.min(seeds.count()) };
-    let last = covered.checked_sub(1).map(|further| seeds.first + further as u64);
-    let compared = match (baseline.as_deref().filter(|_| !interrupt::is_set()), last) {
-        (Some(ready), Some(last)) => {
-            let (expect, seeds) = (&ready.scenario().file.expect, SeedRange { first: seeds.first, last });
-            let work = Work { ready, expect, seeds, repeat: Repeat::Some, ..work };
-            session.journal.begin(swept.part() + 1);
-            Some(
-                sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |_, _| true)
-                    .map_err(Failure::Internal)?,
-            )
-        }
-        (None, _) | (Some(_), None) => None,
-    };
+    let compared = sweep_baseline(swept, &work, (report.count, total), session)?;
     session.check()?;
+    Ok((report, compared))
+}
+
+/// Runs the scenario without its faults, if the user wants that. `done` of this shard's `total` seeds have run with
+/// faults.
+fn sweep_baseline(
+    swept: &Swept,
+    work: &Work,
+    (done, total): (u64, u64),
+    session: &mut Session,
+) -> Result<Option<SweepReport>, Failure> {
+    let Some(ready) = swept.baseline.as_deref() else { return Ok(None) };
+    if done == 0 && total > 0 || interrupt::is_set() {
+        return Ok(None);
+    }
+
+    // Use exactly the seeds that ran with faults. A shard stops only where all shards have had equally many.
+    let covered = u128::from(done) * u128::from(session.journal.shard().count);
+    let covered = if done == total { work.seeds.count() } else { covered.min(work.seeds.count()) };
+    let seeds = SeedRange { first: work.seeds.first, last: work.seeds.first + (covered - 1) as u64 };
+
+    let work = Work { ready, expect: &ready.scenario().file.expect, seeds, repeat: Repeat::Some, ..*work };
+    session.journal.begin(swept.part() + 1);
+    let report = sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |_, _| true);
+    let report = report.map_err(Failure::Internal)?;
+
     // After an interrupt there are fewer runs without faults, so they cannot be compared.
-    Ok((report, compared.filter(|without| !without.interrupted)))
+    Ok(if report.interrupted { None } else { Some(report) })
 }
 
 /// Prints the report on one scenario. Returns the verdict, which includes the runs without faults.
