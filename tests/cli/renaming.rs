@@ -29,7 +29,8 @@ fn random_name(random: &mut ChaCha8Rng) -> String {
 }
 
 fn names_in(scenario: &Value) -> Vec<String> {
-    let zones = scenario["network"]["zones"].as_object().into_iter().flat_map(|zones| zones.keys().cloned());
+    let zones = ["network", "config"].into_iter().filter_map(|section| scenario[section]["zones"].as_object());
+    let zones = zones.flat_map(|zones| zones.keys().cloned());
     let faults = scenario["faults"].as_array().into_iter().flatten().filter_map(Value::as_object);
     let faults = faults.flat_map(|fault| fault.values()).filter_map(|keys| keys["name"].as_str().map(str::to_owned));
     zones.chain(faults).collect()
@@ -38,10 +39,15 @@ fn names_in(scenario: &Value) -> Vec<String> {
 /// Replaces each text and each key that is one of the names.
 fn renamed(value: &Value, names: &BTreeMap<String, String>) -> Value {
     let new = |old: &String| names.get(old).unwrap_or(old).clone();
+    let entry = |(key, value): (&String, &Value)| match key.as_str() {
+        // Some faults are named after their shape.
+        "shape" if value.is_string() => (key.clone(), value.clone()),
+        _ => (new(key), renamed(value, names)),
+    };
     match value {
         Value::String(text) => new(text).into(),
         Value::Array(items) => items.iter().map(|item| renamed(item, names)).collect(),
-        Value::Object(keys) => keys.iter().map(|(key, value)| (new(key), renamed(value, names))).collect(),
+        Value::Object(keys) => keys.iter().map(entry).collect(),
         other => other.clone(),
     }
 }
@@ -85,6 +91,18 @@ fn a_zone_may_begin_like_a_kind_of_latency() {
         std::fs::write(root.join("s.yaml"), scenario).unwrap();
         expect_in(&root, "validate s.yaml", 0, "");
     }
+}
+
+#[test]
+fn a_zone_may_begin_like_a_time() {
+    let root = folder("digits");
+    let start = "protocol: raft\nnodes: 3\nduration: 2s\nnetwork: { zones: { 1a: [n1], 1b: [n2, n3] } }\nfaults:";
+    let digest = |sentence| {
+        std::fs::write(root.join("s.yaml"), format!("{start}\n  - {sentence}\n")).unwrap();
+        let report = expect_in(&root, "run s.yaml", 0, "n1");
+        report.lines().find(|line| line.starts_with("digest")).unwrap().to_owned()
+    };
+    assert_eq!(digest("partition 1b from 1a from 1s to 1500ms"), digest("partition n2,n3 from n1 at 1s for 500ms"));
 }
 
 #[test]

@@ -38,6 +38,14 @@ struct Part<'t> {
     words: Vec<&'t str>,
 }
 
+/// Returns whether a word begins with a number, and then has a unit of time or none. A zone such as `1a` has neither.
+fn begins_time(word: &str) -> bool {
+    let after_number = word.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
+    let unit = after_number.split(|c: char| !c.is_alphabetic()).next().unwrap_or_default();
+    let has_number = word.starts_with(|c: char| c.is_ascii_digit());
+    has_number && (unit.is_empty() || format!("1{unit}").parse::<splitbrain_core::node::Nanos>().is_ok())
+}
+
 impl Sentence {
     /// Returns the usual verbs.
     pub fn verbs() -> Vec<&'static str> {
@@ -55,7 +63,7 @@ impl Sentence {
         let mut parts = vec![Part { opener: String::new(), key: "", words: Vec::new() }];
         while let Some(word) = words.next() {
             let opener = word.to_lowercase();
-            let precedes_time = words.peek().is_some_and(|next| next.starts_with(|c: char| c.is_ascii_digit()));
+            let precedes_time = words.peek().is_some_and(|next| begins_time(next));
             let last = parts.last().expect("there is a subject");
 
             let key = match opener.as_str() {
