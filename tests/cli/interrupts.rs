@@ -70,6 +70,20 @@ fn an_interrupted_sweep_writes_its_junit_file_and_keeps_its_failures() {
     }
 }
 
+/// A sweep looks at its results only after every 256 seeds, and these take far longer than the test.
+#[test]
+fn an_interrupt_among_the_first_seeds_records_their_failure() {
+    let root = folder("first seeds");
+    fs::write(root.join("late.yaml"), LATE_FAILURE.replace("30s", "60s").replace("31s", "61s").replace("33s", "63s"))
+        .unwrap();
+
+    let mut child = start(&root, "sweep late.yaml --failures known --jobs 1");
+    crate::terminal::wait_for_time(&mut child, 100);
+    let ran = signal_and_wait(child, &["INT"]);
+    assert!(ran.code == 130 && ran.out.contains("new        known/late-leader-completeness-"), "{}", ran.out);
+    crate::expect_in(&root, "replay known", 1, "still fails: leader-completeness");
+}
+
 #[test]
 fn a_sweep_stops_when_nobody_reads_its_seeds() {
     let mut child = start(&folder("head"), "sweep raft --seeds 0..1000000000 --set duration=400ms --per-seed csv");
@@ -95,7 +109,8 @@ fn an_interrupted_comparison_keeps_the_finished_layouts() {
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[ignore = "needs Python and namespaces"]
 fn an_interrupted_hunt_of_servers_leaves_a_failure_with_its_places() {
-    let project = crate::servers::Project::new("interrupted places", "no-sync", serde_json::json!({}));
+    let project =
+        crate::servers::Project::new("interrupted places", "no-sync", serde_json::json!({ "run": { "for": "1s" } }));
     let recorded = || {
         let paths = fs::read_dir(project.0.join("found")).into_iter().flatten().map(|entry| entry.unwrap().path());
         let path = paths.into_iter().find(|path| path.extension().is_some_and(|extension| extension == "json"))?;

@@ -32,6 +32,10 @@ fn a_refusal_of_the_system_is_undecided() {
 #[cfg(target_os = "linux")]
 #[ignore = "core: it fills gigabytes"]
 fn large_clusters_end_within_the_default_limit() {
-    let ran = within(4_000_000, "run raft --set nodes=10000 --set duration=1s --set transport=tcp");
+    let command = "run raft --set nodes=10000 --set duration=1s --set transport=tcp";
+    // The allocator reserves more addresses than it uses, so here the system can refuse first.
+    assert_eq!(within(4_000_000, command).code, 4);
+
+    let ran = within(8_000_000, command);
     assert!(ran.code == 4 && ran.out.contains("the run needs more than 2GB"), "{}{}", ran.out, ran.err);
 }

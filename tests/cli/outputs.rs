@@ -22,11 +22,12 @@ const HISTORY: &str = "{:index 0, :time 0, :process 0, :type :invoke, :f :txn, :
 {:index 2, :time 2, :process 1, :type :invoke, :f :txn, :value [[:r 1 nil]]}
 {:index 3, :time 3, :process 1, :type :ok, :f :txn, :value [[:r 1 [1]]]}
 ";
-const SERVER: &str = r#"{ "protocol": "servers", "nodes": 1, "run": { "for": "3s" },
+const SERVER: &str = r#"{ "protocol": "servers", "nodes": 1, "run": { "for": "2s" },
   "config": { "command": "python3 -S ./store.py no-sync ${peers( )}", "driver": "python3 -S ./store.py driver",
     "ready": { "port": 7000 }, "operations": ["get", "put"] },
-  "workload": { "clients": 1, "keys": 1, "think": "200ms", "mix": { "put": 1 } },
-  "faults": ["crash n1 at 2s for 100ms"] }"#;
+  "workload": { "clients": 1, "keys": 1, "think": "200ms", "mix": { "put": 1 } } }"#;
+const EXITS: &str =
+    "protocol: servers\nnodes: 1\nduration: 2s\nconfig: { command: ./exits.sh, ready: { log: ready } }\n";
 const ECHO: &str = r#"#!/usr/bin/env -S python3 -S
 import json, sys
 for line in sys.stdin:
@@ -101,7 +102,7 @@ const CASES_OF_PROGRAMS: &[Case] = &[
     ("--out", "run server.json", "o", Replaces),
     ("--out", "trace server.json --format pcap", "o.pcap", Replaces),
     ("--out", "inspect server.json --at 1s", "o", Replaces),
-    ("--out", "pack server.json", "o.tar.gz", Replaces),
+    ("--out", "pack exits.yaml", "o.tar.gz", Replaces),
     ("--out", "maelstrom --bin ./echo.py -w echo --time-limit 1", "o", Replaces),
     ("--out", "exec --hunt --check ./check.sh -- ./write.sh", "o", Refuses),
 ];
@@ -153,6 +154,8 @@ fn inputs_of(command: &str) -> PathBuf {
         ("h.edn", HISTORY),
         ("server.json", SERVER),
         ("store.py", include_str!("servers/store.py")),
+        ("exits.yaml", EXITS),
+        ("exits.sh", "#!/bin/sh\necho ready; sleep 1; exit 1\n"),
         ("echo.py", ECHO),
         ("write.sh", "#!/bin/sh\necho new >f; echo done\n"),
         ("check.sh", "#!/bin/sh\n! read _ || test -s f\n"),
@@ -320,6 +323,9 @@ fn a_forgotten_or_a_usual_name_destroys_nothing() {
     expect_in(&root, "trace s.yaml --format schedule --out index.json", 1, "");
     fs::write(root.join("index.html"), "mine\n").unwrap();
     refuses(&root, &("", "view index.json", "", Replaces), "", "index.html cannot be written");
+
+    refuses(&root, &("--out", "shrink s.yaml", "", Replaces), "new/", "add the name of a file");
+    refuses(&root, &("--out", "view index.json", "", Replaces), ".PNG", "its name ends in `.png`");
 
     // As from `mktemp`.
     fs::write(root.join("index.html"), "").unwrap();

@@ -48,6 +48,14 @@ fn a_shorter_run_replaces_only_the_file_of_its_own_sweep() {
 }
 
 #[test]
+fn the_longest_name_of_a_scenario_leaves_room_for_its_failure() {
+    let (root, name) = (folder("long"), format!("{}.yaml", "é".repeat(125)));
+    fs::write(root.join(&name), CLUSTER).unwrap();
+    expect_in(&root, &format!("sweep {name} --seeds 0..1 --failures known --bug vote-not-persisted"), 1, "new  ");
+    expect_in(&root, "replay known", 1, "still fails");
+}
+
+#[test]
 fn scenarios_with_one_name_are_different_cases_of_junit() {
     let root = folder("junit names");
     for region in ["east", "west"] {

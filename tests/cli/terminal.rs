@@ -134,8 +134,13 @@ fn status(process: &Path) -> Vec<String> {
 /// Waits until a command has computed for 300 ms. Most commands print nothing between their start and their report,
 /// but the start takes less than a tenth of that time.
 pub fn wait_for_work(child: &mut Child) {
+    wait_for_time(child, 30);
+}
+
+/// Waits until a command has computed for this many hundredths of a second.
+pub fn wait_for_time(child: &mut Child, time: u64) {
     let hundredths = |field: &String| field.parse::<u64>().unwrap();
-    wait_for_process(child, |process| status(process)[11..13].iter().map(hundredths).sum::<u64>() >= 30);
+    wait_for_process(child, |process| status(process)[11..13].iter().map(hundredths).sum::<u64>() >= time);
 }
 
 /// Waits until a command handles signals, and its main thread sleeps.

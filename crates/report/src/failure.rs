@@ -100,7 +100,9 @@ impl FailureFile {
         // A program can give its check any name.
         let safe = |letter: char| if letter.is_ascii_alphanumeric() { letter } else { '-' };
         let check: String = self.check.chars().take(80).map(safe).collect();
-        format!("{}-{check}-{}.json", self.id.replace('/', "-"), self.seed.0)
+        // File systems allow 255 bytes in a name.
+        let id = &self.id[..self.id.floor_char_boundary(120)];
+        format!("{}-{check}-{}.json", id.replace('/', "-"), self.seed.0)
     }
 
     /// Returns the steps between which another run of the same scenario differs for the first time. Returns `None` if

@@ -73,7 +73,8 @@ fn claim_folders<'n>(names: impl Iterator<Item = &'n str>, out: &Path) -> Result
         claim(&folder, Kind::Folder)?;
         let paths = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
         for path in paths.filter(|path| path.extension().is_some_and(|extension| extension == "json")) {
-            claim(path, Format::MeasuredRun)?;
+            let in_the_way = |why| Failure::Bad(format!("{} is for the incidents of {name}: {why}", folder.display()));
+            claim(path, Format::MeasuredRun).map_err(in_the_way)?;
         }
         folders.push(folder);
     }

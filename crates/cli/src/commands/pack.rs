@@ -2,12 +2,11 @@
 
 use crate::args::{PackArgs, Permission};
 use crate::shared::catalog::Catalog;
-use crate::shared::files::on_disk;
 use crate::shared::host::{self, Differences};
 use crate::shared::open::{failing_seed, open};
 use crate::shared::output::{Failure, print, say};
 use crate::shared::travel::packed::{Entry, collect, write};
-use crate::shared::write::{Format, claim, outside, write_files};
+use crate::shared::write::{Format, claim, is_taken, outside, write_files};
 use crate::shared::{failures, read};
 use serde_json::{Value, json};
 use splitbrain_core::node::host::{Access, Inputs};
@@ -76,7 +75,7 @@ fn usual_path(file: &FailureFile, archive: &[u8]) -> PathBuf {
     let mut paths = [format!("{stem}.tar.gz")].into_iter().chain(numbered).map(PathBuf::from);
 
     let is_same = |place: &Path| place.is_file() && std::fs::read(place).is_ok_and(|found| found == archive);
-    paths.find(|path| !on_disk(&outside(path)) || is_same(&outside(path))).expect("the numbers do not end")
+    paths.find(|path| !is_taken(path) || is_same(&outside(path))).expect("the numbers do not end")
 }
 
 /// Lets another process run the archive, so that nobody sends one that lacks a file.

@@ -324,7 +324,7 @@ fn after(
     let groups = report.failures.iter().filter(|_| !interrupt::is_set());
     let seeds: Vec<u64> = groups.filter_map(|group: &Group| group.shortest.parse().ok()).collect();
     if let Some(folder) = &args.failures {
-        let lines = files.settle(folder, opened, &seeds, Searcher { pool: &workers(args.jobs)?, quiet })?;
+        let lines = files.settle(folder, opened, &report.failures, Searcher { pool: &workers(args.jobs)?, quiet })?;
         if !args.json && args.per_seed.is_none() {
             print(&joined(lines))?;
         }

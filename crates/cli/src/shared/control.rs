@@ -74,11 +74,13 @@ impl Searcher<'_> {
 
 /// Returns a control with the places of a failure of servers, but without a rate. That takes only one run.
 pub(crate) fn places(entry: &Entry, file: &FailureFile) -> Option<Control> {
-    if !entry.kind().has_places || interrupt::is_set() {
+    if !entry.kind().needs_programs || interrupt::is_set() {
         return None;
     }
     let mut control = file.control.clone().unwrap_or_default();
-    control.places = reopened(entry, file, |stored| Some(stored.places(file.cause.as_ref())))?;
+    control.places = reopened(entry, file, |stored| {
+        if stored.ready.kind().has_places { Some(stored.places(file.cause.as_ref())) } else { None }
+    })?;
     // An interrupted run has reached only some of them.
     if interrupt::is_set() { None } else { Some(control) }
 }

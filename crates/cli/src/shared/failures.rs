@@ -2,20 +2,21 @@
 
 use crate::shared::control::{Searcher, places};
 use crate::shared::export::resolved;
-use crate::shared::files::{in_folder, on_disk};
+use crate::shared::files::in_folder;
 use crate::shared::open::Opened;
 use crate::shared::output::{Failure, warn_once};
 use crate::shared::provenance::stamped;
-use crate::shared::write::{Destination, Kind, claim, write_files};
+use crate::shared::write::{Destination, Kind, claim, is_taken, write_files};
 use crate::shared::{executables, host, read};
 use serde_json::Value;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::failure::FailureFile;
-use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
+use splitbrain_scenario::{Finished, Runnable, Scenario, VerdictKind, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::shrink::Reason;
+use splitbrain_search::sweep::Group;
 use std::path::{Path, PathBuf};
 
 /// Writes a recorded failure again, with what has become known about it.
@@ -86,6 +87,22 @@ pub(crate) fn of_seed(opened: &Opened, seed: u64) -> Result<Option<FailureFile>,
     Ok(file.map(|file| with_workload(file, opened)))
 }
 
+/// Repeats the shortest failure of a group and describes it. After an interrupt, the file has what the sweep has seen.
+fn of_group(opened: &Opened, group: &Group) -> Result<Option<FailureFile>, Failure> {
+    let Ok(seed) = group.shortest.parse() else { return Ok(None) };
+    let file = of_seed(opened, seed)?;
+    let is_failure = matches!(group.kind, VerdictKind::Violated | VerdictKind::Stalled);
+    if file.is_some() || !is_failure || !interrupt::is_set() {
+        return Ok(file);
+    }
+
+    let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
+    let ready = drawn.as_deref().unwrap_or(opened.ready.as_ref());
+    let evidence = group.evidence.join("; ");
+    let file = describe(ready, seed, "", (&Reason::new(&group.cause, &evidence), &evidence), &Recording::default())?;
+    Ok(Some(with_workload(file, opened)))
+}
+
 /// Repeats the failure of a hunt and describes it. After an interrupt, the file has all but the fingerprints of the
 /// run.
 pub(crate) fn of_found(opened: &Opened, found: &Found) -> Result<Option<FailureFile>, Failure> {
@@ -148,10 +165,10 @@ fn write_new(folder: &Path, file: &FailureFile) -> Result<PathBuf, Failure> {
     let numbered = (2..).map(|number| format!("{}-{number}.json", name.trim_end_matches(".json")));
     let paths = [name.clone()].into_iter().chain(numbered).map(|name| folder.join(name));
 
-    for path in paths.filter(|path| !on_disk(path)) {
+    for path in paths.filter(|path| !is_taken(path)) {
         match claim(&path, Kind::New).and_then(|destination| write(&destination, file)) {
             // Another process has taken the name first.
-            Err(_) if on_disk(&path) => continue,
+            Err(_) if is_taken(&path) => continue,
             written => return written.map(|()| path),
         }
     }
@@ -217,18 +234,17 @@ impl Provisional {
         Ok(())
     }
 
-    /// Records the failures of these seeds, and measures the controls of the new ones. Returns a line about each file.
+    /// Records the failures of these groups, and measures the controls of the new ones. Returns a line about each file.
     pub fn settle(
         mut self,
         folder: &Path,
         opened: &Opened,
-        seeds: &[u64],
+        groups: &[Group],
         searcher: Searcher,
     ) -> Result<Vec<String>, Failure> {
         let mut stored = Vec::new();
-        for seed in seeds {
-            // The run of an interrupt has no failure, or another one.
-            let Some(file) = of_seed(opened, *seed)?.filter(|_| !interrupt::is_set()) else { continue };
+        for group in groups {
+            let Some(file) = of_group(opened, group)? else { continue };
             stored.push(self.record_shortest(folder, &file, opened.entry)?);
         }
         // A failure stays if no shortest run has turned out to be the same.
@@ -251,7 +267,8 @@ impl Provisional {
         let Some(place) = self.files.iter().position(is_same) else { return store(folder, shortest, entry) };
 
         let (path, first) = self.files.remove(place);
-        if first.seed == shortest.seed {
+        // After an interrupt, only the first file has the fingerprints of its run.
+        if first.seed == shortest.seed || interrupt::is_set() {
             return Ok((Filed::new(path, Standing::New), first));
         }
         // The folder has the failure at every moment. If the first file cannot be removed, it has it twice.

@@ -47,6 +47,11 @@ pub(crate) fn outside(path: &Path) -> PathBuf {
     }
 }
 
+/// Returns whether anything has this name. If that cannot be told, a claim of the path gives the reason.
+pub(crate) fn is_taken(path: &Path) -> bool {
+    outside(path).symlink_metadata().is_ok()
+}
+
 /// A file to write, with its content.
 pub(crate) struct NewFile<'d> {
     destination: &'d Destination,

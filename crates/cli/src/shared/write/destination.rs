@@ -88,6 +88,9 @@ impl Destination {
             self.check_content(&place)?;
             return Ok(Found::Folder);
         }
+        if !self.kind.is_folder() && self.path.to_string_lossy().ends_with(std::path::is_separator) {
+            return refused("it is a directory's name; add the name of a file");
+        }
         if let Some(extension) = self.kind.wrong_extension(&self.path) {
             return refused(format!("its name ends in `.{extension}`, but this output is {}", self.kind.name()));
         }

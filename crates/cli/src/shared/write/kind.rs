@@ -47,7 +47,8 @@ impl Kind {
     pub(super) fn wrong_extension(&self, path: &Path) -> Option<&'static str> {
         const PROMISING: [&str; 14] =
             ["png", "svg", "jpg", "jpeg", "gif", "webp", "pdf", "html", "htm", "pcap", "pcapng", "gz", "tgz", "zip"];
-        let extension = path.extension()?;
+        let name = path.file_name()?.to_string_lossy();
+        let (_, extension) = name.rsplit_once('.')?;
         let promised = PROMISING.into_iter().find(|known| extension.eq_ignore_ascii_case(known))?;
         let is_kept = matches!(self, Kind::File(format) if format.traits().extensions.contains(&promised));
         if is_kept { None } else { Some(promised) }
@@ -114,9 +115,10 @@ impl Format {
         let page = |name, signature| file(name, &["html", "htm"], signature);
         let text = |name, signature| file(name, &[], signature);
         match self {
-            Format::Page => {
-                page("the web page of a run", r"^<!doctype html>\n(.*\n){1,9}<title>splitbrain</title>\n<style>")
-            }
+            Format::Page => page(
+                "the web page of a run or a history",
+                r"^<!doctype html>\n(.*\n){1,9}<title>splitbrain</title>\n<style>",
+            ),
             Format::Gallery => {
                 page("a web page of charts", r"^<!doctype html>\n(.*\n){1,9}<title>splitbrain: gallery<")
             }
