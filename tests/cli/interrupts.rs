@@ -1,7 +1,7 @@
 //! An interrupt keeps what is known. `terminal.rs` has the reports of unfinished work.
 #![cfg(unix)]
 
-use crate::terminal::{signal_and_wait, wait_for_work, wait_until};
+use crate::terminal::{signal_and_wait, wait_until};
 use crate::{folder, program};
 use serde_json::Value;
 use std::fs;
@@ -28,20 +28,19 @@ faults:
 #[test]
 fn an_interrupt_during_the_explanation_keeps_the_verdict() {
     let root = folder("late failure");
-    fs::write(root.join("late.yaml"), LATE_FAILURE).unwrap();
+    // The warning about this version appears as soon as the run has its verdict.
+    let stamp = "seed: 0\nsource: written by version 0.0.1 with `splitbrain play`\n";
+    fs::write(root.join("late.yaml"), format!("{LATE_FAILURE}{stamp}")).unwrap();
     // The files of `--out` go to a pipe without a reader, so the command cannot end before its interrupt.
     fs::create_dir_all(root.join("out/late/0")).unwrap();
     assert!(std::process::Command::new("mkfifo").arg(root.join("out/late/0/verdict.json")).status().unwrap().success());
 
     let mut child = start(&root, "run late.yaml --seed 0 --out out");
-    let mut report = BufReader::new(child.stdout.take().unwrap());
-    wait_for_work(&mut child);
-    let interrupted = std::thread::spawn(|| signal_and_wait(child, &["INT"]));
+    let mut warnings = BufReader::new(child.stderr.take().unwrap()).lines().map(Result::unwrap);
+    assert!(warnings.any(|line| line.contains("another version has stored this seed")));
 
-    let mut verdict = String::new();
-    report.read_line(&mut verdict).unwrap();
-    assert_eq!(verdict, "verdict    violated\n");
-    assert_eq!(interrupted.join().unwrap().code, 130);
+    let ran = signal_and_wait(child, &["INT"]);
+    assert_eq!((ran.code, ran.value("verdict")), (130, "violated"), "{}", ran.out);
 }
 
 #[test]

@@ -257,6 +257,9 @@ fn an_output_about_real_programs_replaces_only_its_own_kind() {
     assert_eq!(call(&root, inspect, "o").code, 0);
     fs::write(root.join("o/n1/notes.txt"), "mine\n").unwrap();
     refuses(&root, inspect, "o", "o/n1/notes.txt");
+
+    fs::copy(root.join("server.json"), root.join("o/n1/files/copy.json")).unwrap();
+    refuses(&root, &("--out", "inspect o/n1/files/copy.json", "", Replaces), "o", "it has an input of this command");
 }
 
 /// Only here is the input of the same kind as the output, so that nothing but its identity protects it.

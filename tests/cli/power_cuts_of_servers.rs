@@ -85,7 +85,7 @@ fn a_failure_has_its_files_and_a_command_that_repeats_it() {
     let line = r#"echo new >"t'$x"; sync t*; mv t* f; echo 'is $done'"#;
     let report = hunt(&project, &[&OLD_OR_NEW[..], &["-o", "left", "--seeds", "3..9"]].concat(), line, 1, "--seed 3");
     assert_eq!(shell(&project, "cat left/files/f left/printed"), "old\nis $done\n");
-    hunt(&project, &["--check", "true", "-o", "left"], "echo >f", 2, "exists already");
+    hunt(&project, &["--check", "true", "-o", "left"], "echo >f", 2, "already exists");
 
     let repeat = report.lines().find_map(|line| line.strip_prefix("repeat: splitbrain")).unwrap();
     let again = shell(&project, &format!("'{}'{repeat} 2>&1 || true", env!("CARGO_BIN_EXE_splitbrain")));

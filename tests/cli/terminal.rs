@@ -133,7 +133,7 @@ fn status(process: &Path) -> Vec<String> {
 
 /// Waits until a command has computed for 300 ms. Most commands print nothing between their start and their report,
 /// but the start takes less than a tenth of that time.
-pub fn wait_for_work(child: &mut Child) {
+fn wait_for_work(child: &mut Child) {
     wait_for_time(child, 30);
 }
 

@@ -188,7 +188,8 @@ fn foreign_entry(folder: &Path) -> Option<PathBuf> {
         let entries = outside(folder).read_dir().into_iter().flatten().flatten();
         Vec::from_iter(entries.map(|entry| entry.file_name().to_string_lossy().into_owned()))
     };
-    let is_core = |name: &str| name.starts_with("core.") && name.ends_with(|last: char| last.is_ascii_digit());
+    let is_core =
+        |name: &str| name.starts_with("core.") && (name.ends_with(".ended") || name.ends_with(char::is_numeric));
     let is_of_node =
         |name: &String| ["files", "disk", "root", report::STACKS].contains(&name.as_str()) || is_core(name);
 

@@ -151,8 +151,11 @@ impl Destination {
             return refused(NOT_NEW);
         };
 
-        let whole = folder.canonicalize()?;
-        if inputs().iter().any(|input| input.canonicalize().is_ok_and(|input| input.starts_with(&whole))) {
+        let is_inside = |input: &PathBuf| {
+            let mut folders = input.ancestors().skip(1);
+            folders.any(|above| same_file::is_same_file(above, folder).unwrap_or(false))
+        };
+        if inputs().iter().filter_map(|input| input.canonicalize().ok()).any(|input| is_inside(&input)) {
             return refused("it has an input of this command; choose another folder");
         }
         let witness = folder.join(witness);
