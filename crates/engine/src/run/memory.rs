@@ -161,7 +161,7 @@ mod tests {
         give_back(1);
         assert!(!allowance.is_exceeded());
 
-        std::thread::spawn(|| take(2_000_000)).join().unwrap().unwrap();
+        std::thread::scope(|other| other.spawn(|| take(2_000_000)).join()).unwrap().unwrap();
         assert!(!allowance.is_exceeded());
     }
 
