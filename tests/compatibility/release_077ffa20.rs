@@ -3,7 +3,7 @@
 use crate::release::Release;
 use crate::transcript;
 
-const RELEASE: Release = Release { name: "077ffa20", programs: &[("splitbrain", env!("CARGO_BIN_EXE_main-1638fea"))] };
+const RELEASE: Release = Release { name: "077ffa20" };
 
 #[test]
 fn a_file_of_each_kind_opens() {

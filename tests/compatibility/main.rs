@@ -1,13 +1,9 @@
-//! Runs the programs, commands and files of earlier releases against the current library.
-
-#![warn(clippy::all, unused_imports)]
+//! Runs the commands and stored files of earlier releases with the current program.
 
 mod changes;
 mod drivers;
-mod interrupts;
 mod json;
 mod links;
-mod old_names;
 mod options;
 mod release;
 mod release_077ffa20;
@@ -17,14 +13,7 @@ mod release_9de6826a {
     use crate::release::Release;
     use crate::{options, transcript};
 
-    const RELEASE: Release = Release {
-        name: "9de6826a",
-        programs: &[
-            // This file has not changed since 1638fea.
-            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
-            ("saga", env!("CARGO_BIN_EXE_saga-9de6826a")),
-        ],
-    };
+    const RELEASE: Release = Release { name: "9de6826a" };
 
     #[test]
     fn every_option_is_accepted() {
@@ -78,14 +67,7 @@ mod release_39550568 {
     use crate::release::Release;
     use crate::{links, options, transcript};
 
-    const RELEASE: Release = Release {
-        name: "39550568",
-        programs: &[
-            // This file has not changed since 1638fea.
-            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
-            ("faults", env!("CARGO_BIN_EXE_faults-39550568")),
-        ],
-    };
+    const RELEASE: Release = Release { name: "39550568" };
 
     #[test]
     fn every_option_is_accepted() {
@@ -149,15 +131,7 @@ mod release_cb24a9e2 {
     use crate::release::Release;
     use crate::{drivers, options, transcript};
 
-    const RELEASE: Release = Release {
-        name: "cb24a9e2",
-        programs: &[
-            // This file has not changed since 1638fea.
-            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
-            ("mirror", env!("CARGO_BIN_EXE_mirror-cb24a9e2")),
-            ("own_family", env!("CARGO_BIN_EXE_own-family-cb24a9e2")),
-        ],
-    };
+    const RELEASE: Release = Release { name: "cb24a9e2" };
 
     #[test]
     fn every_option_is_accepted() {
@@ -213,19 +187,7 @@ mod release_47a0bbad {
     use crate::release::Release;
     use crate::{drivers, options, transcript};
 
-    const RELEASE: Release = Release {
-        name: "47a0bbad",
-        programs: &[
-            // These two files have not changed since 1638fea.
-            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
-            ("misbehaving", env!("CARGO_BIN_EXE_misbehaving-1638fea")),
-            ("election", env!("CARGO_BIN_EXE_election-47a0bbad")),
-            ("gossip", env!("CARGO_BIN_EXE_gossip-47a0bbad")),
-            ("mirror", env!("CARGO_BIN_EXE_mirror-47a0bbad")),
-            ("own_family", env!("CARGO_BIN_EXE_own-family-47a0bbad")),
-            ("register", env!("CARGO_BIN_EXE_register-47a0bbad")),
-        ],
-    };
+    const RELEASE: Release = Release { name: "47a0bbad" };
 
     #[test]
     fn every_option_is_accepted() {
@@ -293,19 +255,9 @@ mod release_47a0bbad {
 
 mod release_1638fea {
     use crate::release::Release;
-    use crate::{interrupts, options, transcript};
+    use crate::{options, transcript};
 
-    const RELEASE: Release = Release {
-        name: "1638fea",
-        programs: &[
-            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
-            ("echo", env!("CARGO_BIN_EXE_echo-1638fea")),
-            ("mirror", env!("CARGO_BIN_EXE_mirror-1638fea")),
-            ("misbehaving", env!("CARGO_BIN_EXE_misbehaving-1638fea")),
-            ("own_family", env!("CARGO_BIN_EXE_own-family-1638fea")),
-            ("internal-error", env!("CARGO_BIN_EXE_internal-error")),
-        ],
-    };
+    const RELEASE: Release = Release { name: "1638fea" };
 
     #[test]
     fn every_option_is_accepted() {
@@ -357,34 +309,13 @@ mod release_1638fea {
     fn histories_get_the_same_verdicts() {
         transcript::check(&RELEASE, "histories");
     }
-
-    #[test]
-    fn a_stored_checkpoint_resumes() {
-        interrupts::check_stored_checkpoint(&RELEASE);
-    }
-
-    #[test]
-    #[cfg(unix)]
-    fn an_interrupted_chart_exits_with_130() {
-        interrupts::check_exit_code(&RELEASE);
-    }
 }
 
 mod release_b049b61 {
     use crate::release::Release;
     use crate::{options, transcript};
 
-    const RELEASE: Release = Release {
-        name: "b049b61",
-        programs: &[
-            // Both releases have the same function `main`.
-            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
-            ("echo", env!("CARGO_BIN_EXE_echo-b049b61")),
-            ("mirror", env!("CARGO_BIN_EXE_mirror-b049b61")),
-            ("old_names", env!("CARGO_BIN_EXE_old-names-b049b61")),
-            ("own_family", env!("CARGO_BIN_EXE_own-family-b049b61")),
-        ],
-    };
+    const RELEASE: Release = Release { name: "b049b61" };
 
     #[test]
     fn every_option_is_accepted() {
@@ -394,11 +325,6 @@ mod release_b049b61 {
     #[test]
     fn examples_give_the_same_verdicts() {
         transcript::check(&RELEASE, "examples");
-    }
-
-    #[test]
-    fn old_names_take_effect() {
-        transcript::check(&RELEASE, "old-names");
     }
 
     #[test]

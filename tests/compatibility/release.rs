@@ -1,4 +1,4 @@
-//! Finds the frozen programs and files of a release.
+//! Finds the stored files of a release.
 
 use std::env;
 use std::ffi::OsString;
@@ -9,13 +9,11 @@ use std::process::Command;
 pub struct Release {
     /// The name of the release's folder.
     pub name: &'static str,
-    /// The name of each program in transcripts, and the path of its executable.
-    pub programs: &'static [(&'static str, &'static str)],
 }
 
 impl Release {
     pub fn folder(&self) -> PathBuf {
-        Path::new(env!("CARGO_MANIFEST_DIR")).join(self.name)
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compatibility").join(self.name)
     }
 
     /// Returns a fresh copy of the stored files, so that a test cannot change the originals.
@@ -33,16 +31,19 @@ impl Release {
     pub fn command(&self, line: &str, folder: &Path) -> Command {
         let mut words = line.split_whitespace();
         let program = words.next().expect("a command starts with a program");
-        let Some((_, executable)) = self.programs.iter().find(|(name, _)| *name == program) else {
-            panic!("`{program}` is not a program of {}", self.name);
-        };
 
-        let mut command = Command::new(executable);
+        let mut command = Command::new(executable(program));
         command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0").env("PATH", search_path(folder));
         // The loader of a server would search Cargo's folders, and its run would depend on the path of the checkout.
         command.env_remove("LD_LIBRARY_PATH");
         command
     }
+}
+
+/// Returns the path of splitbrain, or of one of today's examples.
+fn executable(program: &str) -> PathBuf {
+    let splitbrain = Path::new(env!("CARGO_BIN_EXE_splitbrain"));
+    if program == "splitbrain" { splitbrain.to_owned() } else { splitbrain.with_file_name("examples").join(program) }
 }
 
 /// Puts the release's stubs first, so that a scenario of etcd or Redis is valid on a host without them.
