@@ -209,15 +209,9 @@ const LINES_MAX: usize = 420;
 const COLUMNS_MAX: usize = 120;
 const FUNCTION_LINES_MAX: usize = 70;
 
-/// Returns whether a file is a copy from an earlier release, or a generated list of its paths.
-fn is_frozen(path: &Path) -> bool {
-    let Ok(inside) = path.strip_prefix(root().join("tests/compatibility")) else { return false };
-    inside.iter().any(|folder| folder == "programs" || folder == "paths")
-}
-
 #[test]
 fn files_lines_and_functions_are_short() {
-    let tests = files("tests", "rs").into_iter().filter(|path| !is_frozen(path)).map(|path| {
+    let tests = files("tests", "rs").into_iter().map(|path| {
         (path.strip_prefix(root()).unwrap().to_string_lossy().into_owned(), std::fs::read_to_string(&path).unwrap())
     });
     let mut long = Vec::new();

@@ -11,7 +11,7 @@
 
 use crate::counts::Counts;
 use crate::history::{BadLine, End, History, Operation, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
 
 /// The result of the check.
@@ -106,7 +106,7 @@ fn falling(history: &History) -> Option<Option<String>> {
         moments.push((operation.call, false, place));
         moments.extend(operation.ret.map(|ret| (ret, true, place)));
     }
-    moments.compact_sort();
+    moments.sort();
     for (_, is_return, place) in moments {
         let operation = &history.operations[place];
         let counts = counters.entry(operation.key.as_ref()?).or_default();

@@ -4,7 +4,6 @@
 use crate::Metric;
 use crate::file::ExperimentFile;
 use crate::load::Point;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
@@ -34,7 +33,7 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
         Metric::Facts { fact } => {
             let mut known: Vec<&str> =
                 families.iter().flat_map(|(_, family)| family.facts).map(|shape| shape.name).collect();
-            known.compact_sort();
+            known.sort();
             known.dedup();
             (!known.contains(&fact.as_str())).then(|| (".fact", unknown("fact", fact, &known)))
         }

@@ -2,7 +2,6 @@
 
 use crate::draws::Draws;
 use crate::process::{Process, State};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, NodeRole};
 use splitbrain_scenario::failures::{Part, PartKind};
 
@@ -117,7 +116,7 @@ impl Causes {
                 law.flat_map(|(count, chance)| groups.iter().map(move |group| with(group, count, *chance))).collect();
 
             groups.retain(|group| group.probability >= NEGLIGIBLE);
-            groups.compact_sort_by(|one, other| other.probability.total_cmp(&one.probability));
+            groups.sort_by(|one, other| other.probability.total_cmp(&one.probability));
             beyond += groups.drain(GROUPS_MAX.min(groups.len())..).map(|group| group.probability).sum::<f64>();
         }
         Causes { pools, groups, beyond }
@@ -150,7 +149,7 @@ impl Causes {
                 states.iter_mut().for_each(|state| pool.draw(*count, process, draws, state));
             }
         }
-        states.iter_mut().for_each(|state| state.compact_sort());
+        states.iter_mut().for_each(|state| state.sort());
 
         let odds = |part: &usize| process.rates[*part].failure / process.rates[*part].repair;
         let weight = |state: &State| if is_small { state.iter().map(odds).product() } else { 1.0 };

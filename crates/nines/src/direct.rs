@@ -6,7 +6,6 @@ use crate::draws::Draws;
 use crate::estimate::{Estimate, Interval};
 use crate::measure::{Progress, Study};
 use crate::process::{Change, State, flipped};
-use splitbrain_core::compact::CompactSort;
 use std::collections::BTreeMap;
 
 const RUNS_MIN: usize = 40;
@@ -72,7 +71,7 @@ fn run(study: &Study, number: usize) -> Result<DirectRun, Stop> {
     let timeline = Timeline { changes, end: end + cluster.timeout(), seed: draws.seed() };
     let run = cluster.run(&timeline)?;
     let mut results: Vec<(f64, bool)> = run.results().filter(|(due, _)| (from..end).contains(due)).collect();
-    results.compact_sort_by(|(one, _), (other, _)| one.total_cmp(other));
+    results.sort_by(|(one, _), (other, _)| one.total_cmp(other));
 
     let (mut state, mut changes) = (State::new(), timeline.changes.iter().peekable());
     let mut failing = BTreeMap::new();

@@ -9,7 +9,6 @@ use crate::stratum::{Class, Stratum};
 use crate::survey::{Goal, Quantity, Survey};
 use crate::textbook::Textbook;
 use crate::{copies, direct};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_scenario::Problem;
 
 /// A loss is rare even in its state, and its order of magnitude matters most. It may be this much less precise.
@@ -89,7 +88,7 @@ impl Study<'_> {
 
         let costliest = strata.iter().max_by(|one, other| failing(one).total_cmp(&failing(other)));
         let mut incidents: Vec<&Incident> = costliest.into_iter().flat_map(Stratum::incidents).collect();
-        incidents.compact_sort_by(|one, other| other.failing.total_cmp(&one.failing));
+        incidents.sort_by(|one, other| other.failing.total_cmp(&one.failing));
         let typical = incidents[incidents.partition_point(|incident| incident.failing > 0.0) / 2];
         Row {
             probability: sum(&|stratum| stratum.probability),
@@ -222,6 +221,6 @@ pub fn measure(cluster: &Cluster, options: Options, progress: Progress) -> Resul
     // An empty sum of floats is -0, and rounding can exceed 1.
     nines.unavailability = nines.unavailability.map(|share| share.abs().min(1.0));
     nines.rows.iter_mut().for_each(|row| row.unavailability = row.unavailability.abs());
-    nines.rows.compact_sort_by(|one, other| other.unavailability.total_cmp(&one.unavailability));
+    nines.rows.sort_by(|one, other| other.unavailability.total_cmp(&one.unavailability));
     Ok(nines)
 }

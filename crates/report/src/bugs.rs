@@ -1,7 +1,5 @@
 //! Reports how quickly the default hunt finds planted bugs, as text and CSV.
 
-use splitbrain_core::compact::CompactSort;
-
 /// What the hunts for a bug have shown.
 #[derive(Clone, Debug)]
 pub struct Row {
@@ -31,7 +29,7 @@ impl Row {
 /// Returns the median, where hunts without a result count as infinite.
 fn median(seeds: &[Option<u64>]) -> Option<u64> {
     let mut sorted: Vec<u64> = seeds.iter().map(|seeds| seeds.unwrap_or(u64::MAX)).collect();
-    sorted.compact_sort();
+    sorted.sort();
     sorted.get(sorted.len() / 2).copied().filter(|median| *median < u64::MAX)
 }
 

@@ -2,7 +2,6 @@
 
 use crate::table::number;
 use crate::trace::{begins_step, entry, seconds};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_search::cause::Branching;
 
@@ -40,7 +39,7 @@ pub fn conclusion(branchings: &[Branching], futures: u64, has_rises: bool, is_in
 pub fn rises(branchings: &[Branching], futures: u64, recording: &Recording) -> Vec<String> {
     let rise = |pair: &[Branching]| (pair[1].lowest - pair[0].lowest) * 100 / futures;
     let mut pairs: Vec<&[Branching]> = branchings.windows(2).filter(|pair| rise(pair) >= NOTABLE).collect();
-    pairs.compact_sort_by_key(|pair| std::cmp::Reverse(rise(pair)));
+    pairs.sort_by_key(|pair| std::cmp::Reverse(rise(pair)));
     let mut lines = Vec::new();
     for pair in pairs {
         let (before, after) = (pair[0], pair[1]);

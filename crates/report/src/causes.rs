@@ -6,7 +6,7 @@
 
 use crate::lost_bytes::destructions;
 use crate::trace;
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_engine::observe::trace::{Line, MessageName, Recording, TraceEvent};
 use std::collections::BTreeSet;
@@ -72,10 +72,10 @@ pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &str) -> 
         }
     }
     turns.extend(changes_of_role(recording).into_iter().filter(|change| *change < end));
-    turns.compact_sort();
+    turns.sort();
     let mut by_name: Vec<Vec<usize>> = steps.into_values().collect();
     by_name.iter_mut().for_each(Vec::dedup);
-    by_name.compact_sort_by_key(Vec::len);
+    by_name.sort_by_key(Vec::len);
     let mut told = BTreeSet::from([begin]);
     for steps in by_name {
         let more: BTreeSet<usize> = told.iter().copied().chain(steps).collect();

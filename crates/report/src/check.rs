@@ -7,7 +7,6 @@ use splitbrain_consistency::history::{End, History, Operation, Value};
 use splitbrain_consistency::linearizable::evidence::Evidence;
 use splitbrain_consistency::linearizable::turns::{CheckedHistory, Verdict};
 use splitbrain_consistency::workloads::{Report, Workload};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::escape;
 use splitbrain_scenario::VerdictKind;
@@ -186,7 +185,7 @@ fn draw(operations: &[&Operation]) -> Vec<String> {
         moments.push((operation.call, number, false));
         moments.push((operation.ret.unwrap_or(u32::MAX), number, true));
     }
-    moments.compact_sort();
+    moments.sort();
     let labels: Vec<String> = operations.iter().map(|operation| words(operation)).collect();
     let mut from = vec![0; operations.len()];
     let mut rows: SortedMap<u64, String> = SortedMap::new();

@@ -7,7 +7,6 @@ use crate::table::{columns, count, number};
 use crate::vocabulary::{Vocabulary, listed};
 use crate::{properties, shrunk};
 use serde_json::{Value, json};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::SortedSet;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};
@@ -386,7 +385,7 @@ fn is_listed(candidates: &[Candidate], hunt: &Hunt, plan: usize) -> bool {
 /// Lists the plans, with the one that reached the most new situations first.
 fn plans(candidates: &[Candidate], hunt: &Hunt) -> Vec<String> {
     let mut order: Vec<usize> = (0..candidates.len()).filter(|plan| is_listed(candidates, hunt, *plan)).collect();
-    order.compact_sort_by_key(|place| std::cmp::Reverse((hunt.tallies[*place].failed, hunt.tallies[*place].new)));
+    order.sort_by_key(|place| std::cmp::Reverse((hunt.tallies[*place].failed, hunt.tallies[*place].new)));
     let head = ["plan", "seeds", "new situations", "failed", "undecided"].map(str::to_owned).to_vec();
     let row = |place: usize| {
         let tally = &hunt.tallies[place];

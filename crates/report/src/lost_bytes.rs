@@ -5,7 +5,6 @@
 
 use crate::causes::{names_in, names_of_evidence};
 use crate::trace;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::external::{FileChange, FileEffect};
 use splitbrain_core::node::failpoints::ObservedCall;
 use splitbrain_core::node::places::CallKind;
@@ -93,7 +92,7 @@ pub fn destructions<'r>(recording: &'r Recording, evidence: &str) -> Vec<Destruc
             all.extend(direct);
         }
     }
-    all.compact_sort_by_key(|it| (it.line, it.harm == Harm::MayDestroyCopy));
+    all.sort_by_key(|it| (it.line, it.harm == Harm::MayDestroyCopy));
     all.dedup_by_key(|it| it.line);
     all.drain(..all.len().saturating_sub(DESTRUCTIONS_MAX));
     all

@@ -5,7 +5,7 @@
 
 use crate::causes::changes_of_role;
 use crate::trace;
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_search::shrink::{Words, plain_words};
@@ -103,7 +103,7 @@ pub(crate) fn cycle(lines: &[Line], kinds: &[Vec<usize>], since: Nanos) -> Vec<u
             cycle.extend(steps.last().filter(|last| lines[**last].time >= end - third));
         }
     }
-    cycle.compact_sort();
+    cycle.sort();
     cycle
 }
 

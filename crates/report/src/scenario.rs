@@ -1,14 +1,13 @@
 //! Writes scenarios in the style of those in `scenarios/`: keys in their usual order, and one line for each.
 
 use serde_json::{Value, json};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_scenario::{Scenario, ScenarioFile};
 
 /// Formats a scenario as JSON.
 pub fn text(scenario: &Value) -> String {
     let Value::Object(keys) = scenario else { return format!("{scenario}\n") };
     let mut keys: Vec<(&String, &Value)> = keys.iter().collect();
-    keys.compact_sort_by_key(|(key, _)| ScenarioFile::KEYS.iter().position(|known| known == key).unwrap_or(usize::MAX));
+    keys.sort_by_key(|(key, _)| ScenarioFile::KEYS.iter().position(|known| known == key).unwrap_or(usize::MAX));
     let lines: Vec<String> = keys.iter().map(|(key, value)| format!("  \"{key}\": {}", section(value))).collect();
     format!("{{\n{}\n}}\n", lines.join(",\n"))
 }
@@ -19,7 +18,7 @@ pub fn yaml(scenario: &Value) -> Option<String> {
     let read = |text: &str| Scenario::parse(text, "the new scenario", &[]).ok().map(|scenario| scenario.file);
     let file = read(&scenario.to_string())?;
     let mut keys = Vec::from_iter(scenario.as_object()?.iter().filter(|(_, value)| **value != json!({})));
-    keys.compact_sort_by_key(|(key, _)| ScenarioFile::KEYS.iter().position(|known| known == key).unwrap_or(usize::MAX));
+    keys.sort_by_key(|(key, _)| ScenarioFile::KEYS.iter().position(|known| known == key).unwrap_or(usize::MAX));
 
     let items = |key: &str, all: Vec<String>| {
         format!("{key}:{}", String::from_iter(all.iter().map(|it| format!("\n  - {it}"))))

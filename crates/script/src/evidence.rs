@@ -6,7 +6,7 @@ use crate::properties::{HISTORY, Sight};
 use crate::shared::Shared;
 use crate::view::View;
 use rquickjs::{Array, Class, Object, Result, Value};
-use splitbrain_core::compact::{CompactSort, LookupSet};
+use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::NodeId;
 use splitbrain_simple::{Origin, Reading};
 use std::cmp::Reverse;
@@ -89,7 +89,7 @@ impl Part {
             return Ok(Some(Part::items(items.collect(), view.len())));
         }
         keep_telling(&mut entries, |part| part.as_ref().map_or(0, Part::reads));
-        entries.compact_sort_by_key(|((place, _), _)| *place);
+        entries.sort_by_key(|((place, _), _)| *place);
         let has_more = entries.iter().filter(|(_, part)| part.is_some()).count() < view.len();
         Ok(Some(Part::Fields(entries.into_iter().map(|((_, key), part)| (key, part)).collect(), has_more)))
     }
@@ -97,7 +97,7 @@ impl Part {
     /// `items` begins with the one that was read last.
     fn items(mut items: Vec<(usize, Part)>, length: usize) -> Part {
         keep_telling(&mut items, Part::reads);
-        items.compact_sort_by_key(|(index, _)| *index);
+        items.sort_by_key(|(index, _)| *index);
         Part::Items(items, length)
     }
 
@@ -164,7 +164,7 @@ fn view_of<'js>(value: &Value<'js>) -> Result<Option<Class<'js, View<'js>>>> {
 /// others, those stay that the property has looked at most closely.
 fn keep_telling<K, P>(entries: &mut Vec<(K, P)>, reads: impl Fn(&P) -> usize) {
     if let [_, earlier @ ..] = &mut entries[..] {
-        earlier.compact_sort_by_key(|(_, part)| Reverse(reads(part)));
+        earlier.sort_by_key(|(_, part)| Reverse(reads(part)));
     }
     entries.truncate(ENTRIES_MAX);
 }

@@ -10,7 +10,7 @@ use crate::source::Word;
 use rquickjs::class::{ClassKind, JsCell, JsClass, PropertyDescriptor, PropertyName, Trace, Tracer, Writable};
 use rquickjs::function::Constructor;
 use rquickjs::{Atom, Ctx, Exception, Result, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -76,7 +76,7 @@ impl<'js> View<'js> {
 
         let index_of = |key: &Data| key.as_text().and_then(|text| text.index);
         if self.source.kind == Kind::Object && changes.added.iter().any(|key| index_of(key).is_some()) {
-            places.compact_sort_by_key(|place| index_of(self.key_at(*place)).unwrap_or(u32::MAX));
+            places.sort_by_key(|place| index_of(self.key_at(*place)).unwrap_or(u32::MAX));
         }
         places
     }

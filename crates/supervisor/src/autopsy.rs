@@ -8,7 +8,6 @@ use nix::libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGQUIT, SIGSEGV, SIGSYS, SIGTR
 use nix::sys::ptrace;
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::inspection::{Core, Inspection};
 
@@ -75,7 +74,7 @@ fn dump(
 
     // A debugger selects the first thread of a core.
     let mut threads: Vec<&Thread> = program.tasks.threads.iter().filter(|thread| thread.process == process).collect();
-    threads.compact_sort_by_key(|thread| Some(thread.id) != culprit);
+    threads.sort_by_key(|thread| Some(thread.id) != culprit);
     let ids: Vec<Pid> = threads.iter().map(|thread| thread.id).collect();
 
     let [inner] = thread::status(process, ["NStgid:"], 10);

@@ -2,7 +2,6 @@
 
 use crate::inject::AtCall;
 use nix::libc;
-use splitbrain_core::compact::CompactSort;
 
 /// An entry in such a list.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -18,7 +17,7 @@ impl Interest {
     /// Returns the entries in the description of a descriptor.
     pub fn all(epoll: u64, description: &str) -> Vec<Interest> {
         let mut all = Vec::from_iter(description.lines().filter_map(|line| Interest::parse(epoll, line)));
-        all.compact_sort();
+        all.sort();
         all
     }
 

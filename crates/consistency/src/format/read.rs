@@ -9,7 +9,7 @@ use crate::format::{
 };
 use crate::history::{BadLine, Event, History, Kind, Operation, Value, WRITES};
 use crate::workloads::FINAL_READ;
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use std::io::Read;
 
 /// A format of recorded histories.
@@ -354,7 +354,7 @@ fn with_calls(returns: Vec<Event>) -> Vec<Event> {
         placed.push((2 * after + 1, Event { kind: Kind::Invoke, value, error: None, time: None, ..event.clone() }));
         placed.push((2 * place, event));
     }
-    placed.compact_sort_by_key(|(place, _)| *place);
+    placed.sort_by_key(|(place, _)| *place);
     placed.into_iter().map(|(_, event)| event).collect()
 }
 

@@ -12,7 +12,7 @@ use crate::format::fields::quoted;
 use crate::format::json::invalid;
 use crate::history::{BadLine, Event, Kind, Value};
 use serde::Deserialize;
-use splitbrain_core::compact::{CompactSort, Lookup, LookupSet};
+use splitbrain_core::compact::{Lookup, LookupSet};
 
 fn step(writes: bool, key: Value, value: Value) -> Value {
     Value::List(vec![Value::Word(if writes { "w" } else { "r" }.to_owned()), key, value])
@@ -38,7 +38,7 @@ fn interleaved(mut events: Vec<Event>) -> Vec<Event> {
         ranked.push(((*done << 32) / *all, event));
         *done += 1;
     }
-    ranked.compact_sort_by_key(|(rank, _)| *rank);
+    ranked.sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, event)| event).collect()
 }
 

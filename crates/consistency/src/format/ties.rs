@@ -5,7 +5,7 @@
 
 use super::stamp::Stamp;
 use crate::history::{Event, History, Kind, Operation, WRITES};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 
 /// Gives the operations the places that their times prove. `stamps` are those of the events, in ascending order.
 pub(super) fn loosen(history: &mut History, stamps: &[Stamp]) {
@@ -15,7 +15,7 @@ pub(super) fn loosen(history: &mut History, stamps: &[Stamp]) {
     for tied in order.chunk_by_mut(|one, other| stamps[*one] == stamps[*other]) {
         let events = &history.events;
         let Some(kept) = keeps_its_order(&events[tied[0]..][..tied.len()]) else { continue };
-        tied.compact_sort_by_key(|index| match &events[*index] {
+        tied.sort_by_key(|index| match &events[*index] {
             event if event.process == kept => (1, *index),
             event => (if event.kind == Kind::Invoke { 0 } else { 2 }, *index),
         });

@@ -6,7 +6,7 @@
 
 use super::stamp::{Stamp, stamp};
 use crate::history::{BadLine, Event, Kind, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
 
 /// The times of the events so far.
@@ -70,7 +70,7 @@ impl Timeline {
             };
             timed.push(((stamp.ok_or_else(|| BadLine { line: event.line, message: message() })?, 0), event));
         }
-        timed.compact_sort_by_key(|(key, _)| *key);
+        timed.sort_by_key(|(key, _)| *key);
 
         // Equal times prove no order, so calls go before the returns of other processes where they can.
         let mut previous: Lookup<u64, (Stamp, u64)> = Lookup::new();
@@ -81,7 +81,7 @@ impl Timeline {
             };
             previous.insert(event.process, (*stamp, *rank));
         }
-        timed.compact_sort_by_key(|(key, _)| *key);
+        timed.sort_by_key(|(key, _)| *key);
         Ok(timed.into_iter().map(|((stamp, _), event)| (event, stamp)).unzip())
     }
 }

@@ -3,7 +3,6 @@
 use crate::format::stamp::Stamp;
 use crate::format::times::Timeline;
 use crate::history::{BadLine, Event, Kind, Value};
-use splitbrain_core::compact::CompactSort;
 
 /// What such a line has besides its return.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,7 +18,7 @@ pub(super) struct Call {
 pub(super) fn in_order(calls: Vec<Call>, returns: Vec<Event>) -> Result<(Vec<Event>, Vec<Stamp>), BadLine> {
     assert_eq!(calls.len(), returns.len(), "either all lines are whole operations, or none");
     let mut operations: Vec<(Call, Event)> = calls.into_iter().zip(returns).collect();
-    operations.compact_sort_by_key(|(call, _)| (call.start, call.end));
+    operations.sort_by_key(|(call, _)| (call.start, call.end));
 
     // Porcupine needs no client, so all operations may have the number 0.
     let neighbours = || operations.iter().zip(operations.iter().skip(1));

@@ -7,7 +7,6 @@ use crate::linearizable::part::{Part, Placed, Thing};
 use crate::linearizable::search::{Found, Preference, Search};
 use crate::linearizable::translate::{Model, objects};
 use crate::linearizable::windows;
-use splitbrain_core::compact::CompactSort;
 use std::borrow::Cow;
 
 /// The limits of a check.
@@ -144,7 +143,7 @@ fn in_turns(
         size = open.iter().flat_map(|(_, _, searches)| searches).map(Search::size).sum();
         turn *= GROWTH;
     }
-    given_up.compact_sort();
+    given_up.sort();
     let verdict = match given_up.is_empty() {
         true => Verdict::Holds,
         false => Verdict::Undecided(given_up.into_iter().map(|(_, key)| key).collect()),

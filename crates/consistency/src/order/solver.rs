@@ -1,7 +1,6 @@
 //! Decisions, conflicts and learned clauses.
 
 use super::dag::{Before, Dag};
-use splitbrain_core::compact::CompactSort;
 use std::collections::BTreeSet;
 
 /// A requirement that at least one of the literals holds.
@@ -176,7 +175,7 @@ impl<W> Solver<W> {
         self.spend(20)?;
         let mut literals = self.clauses[clause as usize].literals.clone();
         // A decision should move the nodes as little as possible.
-        literals.compact_sort_by_key(|(first, second)| self.position(*first).saturating_sub(self.position(*second)));
+        literals.sort_by_key(|(first, second)| self.position(*first).saturating_sub(self.position(*second)));
         let (mut possible, mut because) = (None, Vec::new());
         for literal in literals {
             match (self.dag.refute(literal), possible) {

@@ -7,7 +7,6 @@ use super::index::{Index, NONE, Read, Source, Write};
 use super::orders::Order;
 use super::pairs::seen;
 use super::search::Hop;
-use splitbrain_core::compact::CompactSort;
 
 /// Explains for each edge of a cycle why one transaction came before the other.
 pub(super) fn explain(index: &Index, orders: &[Order], anomaly: Anomaly, hops: &[Hop]) -> Finding {
@@ -68,7 +67,7 @@ impl Explainer<'_, '_> {
         let keys = self.index.writes_by(hop.from).iter().map(|write| write.key);
         let reads = keys.flat_map(|key| self.index.reads_of(key)).filter(|read| read.transaction == hop.to);
         let mut reads: Vec<&Read> = reads.collect();
-        reads.compact_sort_by_key(|read| read.key);
+        reads.sort_by_key(|read| read.key);
         reads.into_iter().find_map(|read| {
             let Source::Write(write) = self.index.source(read.key, read.seen) else { return None };
             let write = &self.index.writes[write as usize];

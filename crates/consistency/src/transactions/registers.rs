@@ -12,7 +12,7 @@ use super::graph::{Graph, WW, Walk};
 use super::index::{Index, NONE, Source};
 use super::inside;
 use super::orders::{Assume, Doubt, Fan, Order};
-use splitbrain_core::compact::{CompactSort, Lookup, LookupSet};
+use splitbrain_core::compact::{Lookup, LookupSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The initial version. Other versions are identified by the transaction that wrote them.
@@ -143,7 +143,7 @@ fn realtime_pairs(index: &Index, touches: &[Touch]) -> Vec<(u32, u32)> {
         (span.begin, span.end.unwrap_or(NONE))
     };
     let mut ends: Vec<Touch> = touches.to_vec();
-    ends.compact_sort_by_key(|touch| span(touch).1);
+    ends.sort_by_key(|touch| span(touch).1);
     let mut ended = ends.into_iter().peekable();
     let mut frontier: Vec<Touch> = Vec::new();
     let mut pairs = Vec::new();

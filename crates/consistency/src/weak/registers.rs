@@ -1,6 +1,6 @@
 //! A history of reads and writes, prepared for the checkers: it shows which write each read returned.
 
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedSet;
 
 /// The time of a call or a return.
@@ -137,7 +137,7 @@ impl Registers {
     pub(super) fn of(records: &[Record], is_sequential: bool) -> Self {
         let origins = origins(records);
         let mut kept: Vec<usize> = (0..records.len()).filter(|place| takes_part(&records[*place], &origins)).collect();
-        kept.compact_sort_by_key(|place| (records[*place].call.place, *place));
+        kept.sort_by_key(|place| (records[*place].call.place, *place));
         let mut registers = Registers {
             ops: Vec::with_capacity(kept.len()),
             sessions: Vec::new(),

@@ -25,7 +25,7 @@ use super::order::Order;
 use super::registers::{Registers, Source};
 use super::saturate::{Conflict, Rules, saturate};
 use super::story::Story;
-use splitbrain_core::compact::{CompactSort, LookupSet};
+use splitbrain_core::compact::LookupSet;
 
 /// The sessions and clock entries that the search may look at, for each word of its memory. Attempts that end at a
 /// known frontier take no memory, but they take time.
@@ -163,7 +163,7 @@ impl<'a> Search<'a> {
         let mut next: Vec<usize> =
             (0..self.frontier.len()).filter_map(|session| self.ready(session, Self::may_write)).collect();
         // Most real executions follow the order of the calls, so the earliest call is tried first.
-        next.compact_sort_by(|a, b| b.cmp(a));
+        next.sort_by(|a, b| b.cmp(a));
         Frame { trail, next }
     }
 

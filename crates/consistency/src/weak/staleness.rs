@@ -25,7 +25,6 @@
 use super::judge::{Pattern, Verdict, Violation};
 use super::registers::{Registers, Source, Timestamp};
 use super::story::Story;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 
 /// A moment as a number. `i128` has enough room for all times minus any delay, and for moments before and after all of
@@ -154,7 +153,7 @@ fn widened(history: &Registers, mut zone: Zone, read: usize, measure: Measure) -
 /// Finds two zones that must each come before the other.
 fn conflict(zones: &[Zone]) -> Option<(Zone, Zone)> {
     let mut stretches: Vec<&Zone> = zones.iter().filter(|zone| zone.is_stretch()).collect();
-    stretches.compact_sort_by_key(|zone| zone.first_return.0);
+    stretches.sort_by_key(|zone| zone.first_return.0);
     // The stretches are sorted by their beginnings, so if any two overlap, two adjacent ones do.
     if let Some(pair) = stretches.windows(2).find(|pair| pair[0].conflicts(pair[1])) {
         return Some((*pair[0], *pair[1]));
@@ -254,7 +253,7 @@ fn by_return(history: &Registers) -> Vec<Vec<(u64, usize)>> {
         writes[op.key as usize].extend(op.ret.map(|ret| (ret.place, number)));
     }
     for own in &mut writes {
-        own.compact_sort();
+        own.sort();
     }
     writes
 }

@@ -5,7 +5,6 @@
 use super::report::{Operations, Report, expected};
 use super::workload::{Options, is_read};
 use crate::history::{BadLine, Value};
-use splitbrain_core::compact::CompactSort;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -42,7 +41,7 @@ pub(super) fn check(all: &Operations, options: Options, report: &mut Report) -> 
     let example = totals.remove(&right).filter(|_| options.initial.is_none()).map(|reads| reads[0]);
     let wrong = totals.iter().flat_map(|(total, reads)| reads.iter().map(move |read| (*read, total)));
     let mut wrong: Vec<(usize, &i128)> = wrong.collect();
-    wrong.compact_sort();
+    wrong.sort();
     for (read, total) in wrong {
         let sentence = || format!("the balances add up to {total} instead of {right}");
         report.note("wrong-total", &[example.unwrap_or(read), read], sentence);

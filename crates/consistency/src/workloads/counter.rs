@@ -7,7 +7,7 @@
 use super::report::{Operations, Report, expected, moments};
 use super::workload::{FINAL_READ, Options, is_read};
 use crate::history::{BadLine, Operation, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 
 /// The sums of the negative and of the positive additions.
 #[derive(Clone, Copy, Default)]
@@ -92,7 +92,7 @@ fn check_sum(all: &Operations, (index, read): (usize, &Operation), excess: i128,
     for delta in all.iter().map(|(_, add)| *add).filter(is_optional).filter_map(|add| delta(add).ok()) {
         let step = delta.abs();
         sums.extend(sums.clone().into_iter().map(|(low, high)| (low + step, high + step)));
-        sums.compact_sort();
+        sums.sort();
         sums.dedup_by(|next, range| {
             let touches = next.0 <= range.1 + 1;
             if touches {

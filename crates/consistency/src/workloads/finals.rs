@@ -5,7 +5,6 @@
 use super::report::Report;
 use super::workload::FINAL_READ;
 use crate::history::{End, History, Operation, Value};
-use splitbrain_core::compact::CompactSort;
 use std::collections::BTreeMap;
 
 /// What a final read returns.
@@ -80,7 +79,7 @@ pub fn check(history: &History) -> Report {
     let state = |index: usize| match history.operations[index].result()?.clone() {
         Value::List(elements) if elements.is_empty() => Some(Value::Nil),
         Value::List(mut elements) if is_set => {
-            elements.compact_sort();
+            elements.sort();
             Some(Value::List(elements))
         }
         other => Some(other),

@@ -6,7 +6,7 @@
 
 use super::report::{Operations, Report, expected, require_rising};
 use crate::history::{BadLine, Operation, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::Nanos;
 
 #[derive(Default)]
@@ -69,7 +69,7 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
     }
 
     // Of the grants with greater tokens, the one that ended first is the hardest to explain.
-    grants.compact_sort_by_key(|grant| std::cmp::Reverse(grant.token));
+    grants.sort_by_key(|grant| std::cmp::Reverse(grant.token));
     let mut successor: Option<&Grant> = None;
     for pair in grants.windows(2) {
         let (next, grant) = (&pair[0], &pair[1]);

@@ -1,7 +1,6 @@
 //! The result of checking a workload.
 
 use crate::history::{BadLine, Operation, Value};
-use splitbrain_core::compact::CompactSort;
 
 /// The first anomaly of a kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +38,7 @@ impl Report {
             return;
         }
         let mut operations = operations.to_vec();
-        operations.compact_sort();
+        operations.sort();
         operations.dedup();
         self.findings.push(Finding { anomaly, sentence: sentence(), operations, more: 0 });
     }
@@ -84,6 +83,6 @@ pub(super) fn moments(operations: &Operations) -> impl Iterator<Item = (usize, b
         moments.push((operation.call, place, false));
         moments.extend(operation.ret.map(|ret| (ret, place, true)));
     }
-    moments.compact_sort();
+    moments.sort();
     moments.into_iter().map(|(_, place, is_return)| (place, is_return))
 }

@@ -3,7 +3,7 @@
 use super::report::Report;
 use super::{bank, convergent, counter, kafka, lease, monotonic, queue, set, unique_ids, watch};
 use crate::history::{BadLine, History, Operation, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 
 /// The name of a read after the system has had time to converge.
 pub const FINAL_READ: &str = "final-read";
@@ -148,7 +148,7 @@ impl Workload {
                 Workload::Watch => watch::check(operations, &mut report)?,
             }
         }
-        report.visible_after.compact_sort();
+        report.visible_after.sort();
         Ok(report)
     }
 

@@ -1,6 +1,5 @@
 //! A hash table that does not show its order, so the order can decide nothing.
 
-use super::CompactSort;
 use super::places::{Places, hash_of};
 use crate::node::Digest;
 use std::borrow::Borrow;
@@ -57,7 +56,7 @@ impl<K, V> Lookup<K, V> {
     {
         let all = self.entries.iter().map(|(key, value)| (key, value));
         let mut entries: Vec<(&K, &V)> = all.filter(|(key, value)| wanted(key, value)).collect();
-        entries.compact_sort_by_key(|(key, _)| *key);
+        entries.sort_by_key(|(key, _)| *key);
         entries
     }
 }

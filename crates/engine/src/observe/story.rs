@@ -1,6 +1,5 @@
 //! The story of a run: its faults, its leaders and what its family adds, in a few lines.
 
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_core::spec::story::{Sentence, by_number};
@@ -72,7 +71,7 @@ impl Story {
         }
         // The violation is the family's last sentence. Other events of its step precede it.
         let violation = self.of_family.last().filter(|_| self.ends_in_violation);
-        lines.compact_sort_by_key(|line| (line.at, Some(line) == violation));
+        lines.sort_by_key(|line| (line.at, Some(line) == violation));
 
         lines.extend(Self::left_out(&topics));
         lines.extend(summaries);
@@ -113,7 +112,7 @@ impl Story {
 
     fn topic<'s>(&self, sentences: &'s [Sentence], one: &'static str, several: &'static str) -> Topic<'s> {
         let mut untold: Vec<&Sentence> = sentences.iter().filter(|sentence| sentence.at.is_some()).collect();
-        untold.compact_sort_by_key(|sentence| sentence.at);
+        untold.sort_by_key(|sentence| sentence.at);
         if !self.ends_in_violation {
             untold.reverse();
         }

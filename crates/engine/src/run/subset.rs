@@ -11,7 +11,7 @@ use crate::cluster::state::Cluster;
 use crate::erased::{AnyOp, AnyOutcome, Blueprint};
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted::{Calm, Needs, Origin, Origins, Script, ScriptedRun, play_with};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Choices, Nanos, NodeId, RequestId, SortedSet};
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
@@ -117,7 +117,7 @@ impl AnySteps {
             }
         }
         let mut groups: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > 1).collect();
-        groups.compact_sort_by_key(|group| std::cmp::Reverse(group.len()));
+        groups.sort_by_key(|group| std::cmp::Reverse(group.len()));
         groups
     }
 

@@ -18,7 +18,6 @@
 
 use crate::store::linearizable::end_of;
 use crate::store::{Element, Key, Op, Reply};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Family, SortedMap};
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::history::{Event, Stage};
@@ -93,7 +92,7 @@ impl Writes {
             self.by_value.entry(write.value).or_default().push(*write);
         }
         let mut done: Vec<(usize, Write)> = self.all.iter().filter_map(|write| Some((write.ret?, *write))).collect();
-        done.compact_sort_by_key(|(ret, _)| *ret);
+        done.sort_by_key(|(ret, _)| *ret);
         for (ret, write) in done {
             let last = self.last_called.last().map(|(_, last)| *last);
             let last = last.filter(|last| last.call > write.call).unwrap_or(write);

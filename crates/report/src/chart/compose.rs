@@ -6,7 +6,6 @@ use crate::chart::series::{self, Lines, Series, in_legend, look_of, stairs};
 use crate::charted::axis::AxisText;
 use crate::charted::dot::{Plot, Shown};
 use crate::charted::target::{in_words, target_of};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::measure::Unit;
 use splitbrain_experiment::{
     Axis, ChartKind, Expectation, Experiment, Finding, LawLine, Target, findings_of_plot, law_at,
@@ -45,7 +44,7 @@ fn x_axis(experiment: &Experiment, axis: &Axis) -> (Ruler, Vec<f64>) {
 pub fn thinned(mut x: Ruler) -> Ruler {
     let digit = (x.high - x.low) / DIGITS_ALONG_X;
     let needed = |one: &str, other: &str| digit * (one.chars().count() + other.chars().count() + 3) as f64 / 2.0;
-    x.ticks.compact_sort_by(|one, other| one.0.total_cmp(&other.0));
+    x.ticks.sort_by(|one, other| one.0.total_cmp(&other.0));
     x.ticks.dedup_by(|next, kept| next.0 - kept.0 < needed(&next.1, &kept.1));
     x
 }
@@ -116,7 +115,7 @@ pub fn lines(plot: &Plot<'_>) -> Picture {
     for Shown { number, dot, .. } in &plot.shown {
         all[number.series].push((places[number.x], dot.map(|dot| dot.map(&up))));
     }
-    all.iter_mut().for_each(|series| series.compact_sort_by(|one, other| one.0.total_cmp(&other.0)));
+    all.iter_mut().for_each(|series| series.sort_by(|one, other| one.0.total_cmp(&other.0)));
     let Lines { behind: mut layers, mut marks } = series::lines(&all, &x, &y, step);
     let mut legend = series_in_legend(plot);
     if let Some((line, entry)) = target_line(experiment, &x, &up) {

@@ -1,7 +1,6 @@
 //! The values behind a distribution.
 
 use crate::charted::dot::Plot;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_experiment::{Sample, interval_of_ratio, value_of};
 
@@ -42,7 +41,7 @@ impl Population {
         let finished = samples.iter().filter(|sample| !is_unfinished(sample));
         let mut values: Vec<f64> =
             finished.filter_map(|sample| Some(plot.experiment.file.shown(value_of(*sample)?))).collect();
-        values.compact_sort_by(f64::total_cmp);
+        values.sort_by(f64::total_cmp);
 
         let instead = if samples.iter().any(is_unfinished) { "no end" } else { "no value" };
         let runs = (0..samples.len()).map(|run| (Vec::from_iter(values.get(run).copied()), 1)).collect();

@@ -5,7 +5,6 @@ use crate::charted::axis::AxisText;
 use crate::charted::caption::statistic;
 use crate::charted::dot::{Dot, Plot, Shown};
 use serde_json::{Value, json};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_experiment::{ExperimentFile, RUNS_FOR_A_MEAN, Sample, Target, has_order, interval_of_share, listed};
 
 /// Where one series keeps the target.
@@ -69,7 +68,7 @@ pub fn answers(plot: &Plot<'_>) -> Vec<Answer> {
         if points.is_empty() || plot.is_vacuous[series] {
             continue;
         }
-        points.compact_sort_by(|one, other| experiment.xs[one.x].0.total_cmp(&experiment.xs[other.x].0));
+        points.sort_by(|one, other| experiment.xs[one.x].0.total_cmp(&experiment.xs[other.x].0));
 
         let label = |point: &Compared| axis.with_unit(point.x);
         let mut words = if is_ordered { along_an_axis(&points, &label) } else { among_names(&points, &label) };

@@ -1,6 +1,5 @@
 //! One run over simulated time, as numbers: its requests, faults and elections.
 
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_engine::observe::requests::Request;
@@ -111,7 +110,7 @@ impl Timeline {
         for (place, requests) in (0..).zip(ended) {
             let successes = requests.iter().filter(|request| request.outcome.is_success());
             let mut latencies: Vec<Nanos> = successes.map(|request| request.end - request.arrival).collect();
-            latencies.compact_sort();
+            latencies.sort();
             intervals.push(Interval {
                 from: Nanos(width * place),
                 to: Nanos(width * (place + 1)),

@@ -6,7 +6,7 @@
 use crate::export::{steps, summary};
 use crate::trace;
 use serde_json::{Value, json};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 
@@ -94,7 +94,7 @@ fn add_roles(recording: &Recording, end: Nanos, events: &mut Vec<Value>) {
         let is_down = matches!(line.what, TraceEvent::Crashed { .. });
         changes.extend(line.node.filter(|_| is_down).map(|node| (place, node, "down".to_owned())));
     }
-    changes.compact_sort_by_key(|(place, ..)| *place);
+    changes.sort_by_key(|(place, ..)| *place);
     let mut current: SortedMap<NodeId, (Nanos, String)> = SortedMap::new();
     for (place, node, role) in changes {
         let time = recording.lines[place].time;

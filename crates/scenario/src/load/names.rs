@@ -8,7 +8,6 @@ use crate::protocol::erased::{Configured, ProtocolType};
 use crate::protocol::node_kind::NodeKind;
 use crate::text::problem::Problem;
 use serde_json::{Map, Value};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Harness, Nanos, PlantedBug, predates_bug_counts};
 use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_core::spec::names::{meant, slip_of, unknown};
@@ -69,7 +68,7 @@ pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED).chain(stricter);
     left_out.extend(only_if_named.filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
     left_out.extend(expect.except.iter().filter(|_| known.has_own_checks).cloned());
-    left_out.compact_sort();
+    left_out.sort();
     left_out.dedup();
     left_out
 }

@@ -16,7 +16,6 @@ use crate::text::problem::{Problem, ScenarioError, line_and_column};
 use crate::text::sections::PROBLEMS_MAX;
 use crate::text::source::{LINK_MARK, STDIN, text_of};
 use serde_json::Value;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::SortedSet;
 use splitbrain_engine::config::WorkloadConfig;
 use std::path::Path;
@@ -278,7 +277,7 @@ impl Scenario {
         {
             tree.place(&mut problems);
         }
-        problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
+        problems.sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
         suggest_short_keys(&mut problems);
         suggest_round_trips(&mut problems, &self.file);

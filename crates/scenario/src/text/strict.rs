@@ -6,7 +6,6 @@ use crate::text::sections::section;
 use crate::text::source::text_of;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use splitbrain_core::compact::CompactSort;
 use std::path::Path;
 
 /// A parsed file, with its text to find the positions of errors.
@@ -49,7 +48,7 @@ impl<T: Serialize + DeserializeOwned> Strict<T> {
         if let Ok(Document { tree, .. }) = Document::read(&self.text) {
             tree.place(&mut problems);
         }
-        problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
+        problems.sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }
     }
 }

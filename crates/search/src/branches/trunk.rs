@@ -1,7 +1,6 @@
 //! The scenario of a branch. It is the first scenario with some additions, so it runs from the start like any other.
 
 use serde::{Deserialize, Serialize};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_engine::faults::declared::{Degrade, Fault, Kind, Timing};
 use splitbrain_engine::overrides::{Draw, Redraw};
@@ -86,7 +85,7 @@ impl Trunk {
             if let Some(seed) = seed {
                 file.run.redraw.retain(|redraw| redraw.from != at);
                 file.run.redraw.push(Redraw { from: at, seed });
-                file.run.redraw.compact_sort_by_key(|redraw| redraw.from);
+                file.run.redraw.sort_by_key(|redraw| redraw.from);
             }
         }
 

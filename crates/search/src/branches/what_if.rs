@@ -4,7 +4,6 @@ use super::Intervention;
 use super::trunk::reason;
 use super::words::parse;
 use serde_json::json;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::overrides::Draw;
@@ -66,7 +65,7 @@ impl<'a> WhatIf<'a> {
 
     /// A `plant` lists all bugs from its time on, so it must know the earlier ones.
     fn plant_in_order(&mut self) -> Result<(), String> {
-        self.plants.compact_sort_by_key(|(at, _)| *at);
+        self.plants.sort_by_key(|(at, _)| *at);
         self.planted.clear();
         for (_, words) in self.plants.clone() {
             let so_far = self.load().map_err(reason)?;

@@ -41,7 +41,6 @@ use cluster::Cluster;
 use corpus::{Corpus, Stake};
 use list::Share;
 use serde_json::json;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_results::{Record, Shard};
@@ -145,7 +144,7 @@ impl<'a> Servers<'a> {
         // A shard gets to few plans and episodes, so each begins with other ones.
         let mut plans = if aim.is_some() { VecDeque::new() } else { useful_plans(candidates, roles) };
         let seeds_of = |plan: &usize| (earlier.plans.get(&candidates[*plan].plan).copied(), *plan);
-        plans.make_contiguous().compact_sort_by_key(seeds_of);
+        plans.make_contiguous().sort_by_key(seeds_of);
         plans.rotate_left((shard.number as usize - 1) % plans.len().max(1));
 
         let mut untried = cluster.first_episodes();

@@ -3,7 +3,6 @@
 use crate::shrink::Reason;
 use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_faults, variants};
 use rayon::prelude::*;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_engine::config::Order;
@@ -340,7 +339,7 @@ pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let mut found: Vec<Failure> = others.filter(|found| found.reason == failure.reason).collect();
     let most = failure.kind().shrinking_alternatives;
     found.push(failure);
-    found.compact_sort_by_key(|found| (found.steps, found.seed()));
+    found.sort_by_key(|found| (found.steps, found.seed()));
     let mut steps = 0;
     let short = |found: &Failure| {
         steps += found.steps;

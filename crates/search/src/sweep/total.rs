@@ -4,7 +4,6 @@ use super::seed::{Fault, Numbers, Repetition, SeedResult};
 use super::{BugTotal, Counted, Group, Operations, Repeated, SEEDS_NAMED, SweepReport};
 use crate::measured::Measured;
 use crate::outcomes::{Outcomes, Shown};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Digest, Nanos, SortedMap};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::FaultCount;
@@ -155,7 +154,7 @@ impl Total {
     pub fn report(mut self, asked: SeedRange, expect: &Expect) -> SweepReport {
         let interrupted = u128::from(self.count) < asked.count() && !self.stopped;
         let mut failures: Vec<Group> = std::mem::take(&mut self.groups).into_values().collect();
-        failures.compact_sort_by(|a, b| (a.shortest_steps, &a.cause).cmp(&(b.shortest_steps, &b.cause)));
+        failures.sort_by(|a, b| (a.shortest_steps, &a.cause).cmp(&(b.shortest_steps, &b.cause)));
         let (verdict, reasons) = self.verdict(&failures, asked, expect);
         let reached = expect.reaches.iter().map(ToString::to_string).zip(self.reached).collect();
         SweepReport {

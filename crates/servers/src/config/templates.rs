@@ -1,7 +1,6 @@
 //! Reads the test templates of Antithesis: folders of executables, whose names say when they run.
 
 use serde::Serialize;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeId;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -74,7 +73,7 @@ fn entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let counts = |name: String| !name.starts_with("helper_") && !name.starts_with('.') && !name.ends_with('~');
     let mut paths: Vec<PathBuf> =
         entries.flatten().map(|entry| entry.path()).filter(|path| counts(name(path))).collect();
-    paths.compact_sort();
+    paths.sort();
     Ok(paths)
 }
 

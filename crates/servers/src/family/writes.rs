@@ -1,7 +1,6 @@
 //! Finds the acknowledged writes that the final reads miss. This holds for stores that are not linearizable too.
 
 use super::store::Store;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::history::{Event, History, Stage};
 use splitbrain_families::store::{Element, Key, Op, Reply};
@@ -156,7 +155,7 @@ impl Writes {
             }
         }
         // Operations that touch count as concurrent.
-        history.compact_sort_by_key(|event| (event.time, !matches!(event.stage, Stage::Invoke), event.process));
+        history.sort_by_key(|event| (event.time, !matches!(event.stage, Stage::Invoke), event.process));
         history
     }
 
@@ -183,14 +182,14 @@ fn loss<'a>(calls: &[&'a Call], read: &'a Call) -> Option<Loss<'a>> {
     let is_lost =
         |write: &&Call| write.done_at() < read.asked && !may_be_removed(write, &removers) && is_missing(write);
     let mut lost: Vec<&Call> = calls.iter().copied().filter(is_lost).collect();
-    lost.compact_sort_by_key(|write| write.done_at());
+    lost.sort_by_key(|write| write.done_at());
     Some(Loss { read, lost, last_removers: last_removers(calls) })
 }
 
 /// One of them may be the write in question, so two are enough.
 fn last_removers(calls: &[&Call]) -> Vec<(Nanos, RequestId)> {
     let mut removers: Vec<_> = calls.iter().filter_map(|call| Some((call.removes_until()?, call.id))).collect();
-    removers.compact_sort();
+    removers.sort();
     removers.split_off(removers.len().saturating_sub(2))
 }
 

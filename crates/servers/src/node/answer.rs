@@ -3,7 +3,6 @@
 use crate::config::{Config, Workload, address};
 use crate::family::{ACCOUNTS, Batch, Call, Change, Op, Reply, Step};
 use serde_json::{Value, json};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_families::store::{self, Element};
 use splitbrain_host::log::short;
@@ -116,7 +115,7 @@ impl Question {
             Call::Read(_) | Call::Drain(_) => {
                 // The order means nothing, and another one is no sign of progress.
                 let mut elements = list(value()?)?;
-                elements.compact_sort();
+                elements.sort();
                 json!(elements)
             }
             Call::Dequeue(_) => json!(single(value()?)?),

@@ -7,7 +7,6 @@ use crate::socket::Socket;
 use crate::tasks::Tasks;
 use nix::libc::{self, AF_UNIX, SOCK_CLOEXEC, SOCK_NONBLOCK, SOCK_STREAM};
 use nix::unistd::Pid;
-use splitbrain_core::compact::CompactSort;
 
 /// Returns the entries for a descriptor in the interest lists of all epoll instances.
 fn interests_in(thread: Pid, descriptor: u64) -> Vec<Interest> {
@@ -17,7 +16,7 @@ fn interests_in(thread: Pid, descriptor: u64) -> Vec<Interest> {
         all.extend(Interest::all(epoll, &std::fs::read_to_string(entry.path()).unwrap_or_default()));
     }
     all.retain(|interest| interest.target == descriptor);
-    all.compact_sort();
+    all.sort();
     all
 }
 

@@ -3,7 +3,7 @@
 use crate::transactions::history::{Ending, Shape};
 use crate::transactions::index::{self, Index, NONE};
 use crate::transactions::orders::{Doubt, Order};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -65,7 +65,7 @@ impl Problem {
         for (one, id) in history.transactions.iter().zip(0..) {
             if index.committed[id as usize] || (one.ending == Ending::Unknown && may_be_read(id)) {
                 let mut writes: Vec<_> = index.writes_by(id).iter().map(|write| (write.key, write.place)).collect();
-                writes.compact_sort();
+                writes.sort();
                 writes.dedup_by_key(|(key, _)| *key);
                 numbers[id as usize] = transactions.len() as u32;
                 let (process, begin, end, unrepeatable) =
@@ -81,7 +81,7 @@ impl Problem {
                 problem.add_chains(index, order, &numbers);
             }
         }
-        problem.transactions.iter_mut().for_each(|one| one.reads.compact_sort_by_key(|read| read.place));
+        problem.transactions.iter_mut().for_each(|one| one.reads.sort_by_key(|read| read.place));
         problem
     }
 

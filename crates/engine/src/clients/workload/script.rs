@@ -3,13 +3,12 @@
 use crate::clients::operations::OpId;
 use crate::clients::workload::{ClientAction, Clients, Kind};
 use crate::erased::{AnyOp, TimedOp};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{ClientId, Nanos};
 
 impl Clients {
     /// Replaces the workload with these operations.
     pub fn follow(&mut self, mut script: Vec<TimedOp>) {
-        script.compact_sort_by_key(|line| line.at);
+        script.sort_by_key(|line| line.at);
         (self.config.think, self.config.arrivals) = (Nanos::ZERO.into(), None);
         self.config.operations = script.len() as u64;
         self.script = Some(script);

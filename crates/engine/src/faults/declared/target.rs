@@ -2,7 +2,6 @@
 
 use serde::de::{self, Deserialize, Deserializer};
 use serde::{Serialize, Serializer};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{ClientId, NodeId};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -76,7 +75,7 @@ impl Target {
         // A target is `Copy`, so each different list is stored once, until the program ends.
         static LISTS: Mutex<BTreeSet<&'static [NodeId]>> = Mutex::new(BTreeSet::new());
 
-        nodes.compact_sort();
+        nodes.sort();
         if let Some(pair) = nodes.windows(2).find(|pair| pair[0] == pair[1]) {
             return Err(format!("{} is listed twice", pair[0]));
         }

@@ -3,7 +3,6 @@
 use super::action::half_word;
 use crate::faults::declared::{Fault, Length, Party, Shape, Spread, Target};
 use crate::faults::plan::{Action, Links, Planned, Whom, Window, shapes};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Chance, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
 use std::hash::Hasher;
 
@@ -120,7 +119,7 @@ impl Draws {
             }
         }
         planned.retain(|planned| planned.at < self.run_for);
-        planned.compact_sort_by_key(|planned| planned.at);
+        planned.sort_by_key(|planned| planned.at);
         planned
     }
 
@@ -144,7 +143,7 @@ impl Draws {
     /// Puts reactions of faults into the order of the faults. The sort is stable, so a fault that reacts twice does so
     /// in the order of its facts.
     pub fn sort_reactions(&self, reactions: &mut [(usize, NodeId)]) {
-        reactions.compact_sort_by_key(|(fault, _)| *fault);
+        reactions.sort_by_key(|(fault, _)| *fault);
     }
 
     /// Returns all nodes in the order in which they replace drawn targets that an occurrence cannot change.

@@ -1,7 +1,6 @@
 //! The groups of nodes for each shape of a partition. All arrangements of a shape are equally likely.
 
 use crate::faults::declared::Shape;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, Stream};
 
 /// Directed links: from each node of the first list to each node of the second list.
@@ -27,8 +26,8 @@ pub(super) fn group_and_rest(nodes: u32, size: usize, stream: &mut Stream) -> Ve
     let mut all: Vec<NodeId> = NodeId::all(nodes).collect();
     draw_front(&mut all, size, stream);
     let mut rest = all.split_off(size);
-    all.compact_sort();
-    rest.compact_sort();
+    all.sort();
+    rest.sort();
     vec![all, rest]
 }
 

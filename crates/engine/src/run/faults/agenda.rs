@@ -6,7 +6,6 @@ use crate::faults::declared::Fault;
 use crate::faults::plan::{Action, Draws, Planned};
 use crate::observe::summary::FaultCount;
 use crate::run::{Event, FaultEvent, Setup, TimedTransport};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId};
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -76,7 +75,7 @@ impl<'s> Agenda<'s> {
         self.first_sequence = reserved.next().unwrap_or_default();
         reserved.for_each(drop);
 
-        self.ahead.compact_sort();
+        self.ahead.sort();
         self.ahead.reverse();
         self.queue_next(transport);
     }

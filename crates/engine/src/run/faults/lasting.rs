@@ -5,7 +5,6 @@
 use crate::faults::plan::{Action, Ends, Window};
 use crate::run::World;
 use crate::run::faults::Degrades;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeId;
 
 /// The faults that last forever.
@@ -168,7 +167,7 @@ impl Lasting {
     fn connected_group(&self, candidates: &[bool], first: Option<NodeId>) -> Vec<bool> {
         let rank = |node| (Some(node) != first, self.targets.contains(&node), self.unreached_by(node).count(), node);
         let mut order = Vec::from_iter(NodeId::all(candidates.len() as u32).map(rank));
-        order.compact_sort();
+        order.sort();
 
         let mut group = candidates.to_vec();
         for (.., node) in order {

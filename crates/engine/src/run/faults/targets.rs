@@ -8,7 +8,6 @@ use crate::faults::declared::{Fault, Kind, Target};
 use crate::faults::plan::{Action, Links, Whom};
 use crate::run::World;
 use crate::run::faults::Injector;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, SortedMap};
 use std::mem::discriminant;
 
@@ -119,7 +118,7 @@ impl Injector {
         let draws = |by: usize| world.agenda.declared(by).targets().iter().any(|(target, _)| is_drawn(*target));
         let mut due: Vec<_> =
             due.into_iter().map(|planned| ((draws(planned), world.agenda[planned].fault), planned)).collect();
-        due.compact_sort_by_key(|(order, _)| *order);
+        due.sort_by_key(|(order, _)| *order);
         for (_, planned) in due {
             if let Some(nodes) = self.resolve_one(world, planned) {
                 self.targets.resolved.insert(planned, nodes);
@@ -214,9 +213,9 @@ impl Injector {
         // A `join` wants the nodes outside of the cluster, and every other fault wants its members.
         let joins = world.agenda[by].action == Action::Join;
         let is_outside = |node| self.membership.outside().contains(&node);
-        nodes.compact_sort_by_key(|node| (is_outside(*node) != joins, !self.targets.can_change(world, by, *node)));
+        nodes.sort_by_key(|node| (is_outside(*node) != joins, !self.targets.can_change(world, by, *node)));
         nodes.truncate(count);
-        nodes.compact_sort();
+        nodes.sort();
         nodes
     }
 
@@ -230,7 +229,7 @@ impl Injector {
             let all = world.agenda.substitutes(by);
             nodes.extend(all.into_iter().find(|node| self.needs_repair(world, by, *node, None)));
         }
-        nodes.compact_sort();
+        nodes.sort();
         nodes.dedup();
         (!nodes.is_empty()).then_some(nodes)
     }
@@ -245,7 +244,7 @@ impl Injector {
         }
 
         let outside = self.membership.outside();
-        others.compact_sort_by_key(|node| (outside.contains(node), !self.targets.can_change(world, by, *node)));
+        others.sort_by_key(|node| (outside.contains(node), !self.targets.can_change(world, by, *node)));
         let voter = world.ask_oracle(|oracle| others.iter().find(|node| oracle.is_voter(**node)));
         voter.or(others.first()).copied()
     }

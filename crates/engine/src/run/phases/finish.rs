@@ -15,7 +15,6 @@ use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
 use crate::run::{TimedRun, World};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Digest, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::history::Stage;
 use splitbrain_core::spec::outline::Outline;
@@ -117,7 +116,7 @@ fn take_draws(world: &mut World) -> Vec<Draw> {
         let mut made = made.into_iter();
         recording.draws = made.next().unwrap_or_default();
         recording.draws.extend(made.flatten().chain(recording.lines.iter().filter_map(choice)));
-        recording.draws.compact_sort_by_key(|(time, _)| *time);
+        recording.draws.sort_by_key(|(time, _)| *time);
     }
     idle
 }

@@ -4,7 +4,6 @@ use crate::observe::trace::MessageName;
 use crate::run::scripted::ScriptedRun;
 use crate::run::scripted::names::{Channel, Name};
 use crate::run::scripted::transport::SetTimer;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, external};
 
 /// Why a timer of a node that is up cannot expire.
@@ -63,7 +62,7 @@ impl ScriptedRun {
             Unexpired::NotSet => {
                 let set = self.transport.timers[node.index()].keys();
                 let mut set: Vec<&str> = set.map(|name| self.transport.names.text(*name)).collect();
-                set.compact_sort_by_key(|text| *text);
+                set.sort_by_key(|text| *text);
                 let set = if set.is_empty() { "none".to_owned() } else { set.join(", ") };
                 format!("{node} has not set this timer; it has set {set}")
             }

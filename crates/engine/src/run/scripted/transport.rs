@@ -11,7 +11,7 @@ use crate::observe::trace::{MessageName, Sent};
 use crate::run::schedule::timer_name;
 use crate::run::scripted::names::{Channel, Name, Names};
 use crate::run::scripted::origins::{Origins, TimerKind, kind_of_timer};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap, Span};
 use std::collections::VecDeque;
 use std::fmt::Debug;
@@ -93,7 +93,7 @@ impl ScriptedTransport {
             Some((_, false)) => Err("it was dropped".to_owned()),
             None => {
                 let mut on_link = self.in_flight.sorted_where(|channel, _| (channel.from, channel.to) == (from, to));
-                on_link.compact_sort_by_key(|(channel, _)| self.names.text(channel.kind));
+                on_link.sort_by_key(|(channel, _)| self.names.text(channel.kind));
                 let count =
                     |(channel, sent): &(&Channel, &Vec<_>)| format!("{} {}", sent.len(), self.names.text(channel.kind));
                 let so_far: Vec<String> = on_link.iter().map(count).collect();

@@ -3,7 +3,6 @@
 use super::message::{Command, Output};
 use super::{Bug, Config, Edit, ShardedLog};
 use crate::families::sharded_store::{Assignment, Group, Placement, ShardFact};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, Digest, NodeId};
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -40,7 +39,7 @@ pub fn edited(old: &Assignment, edit: Edit, config: &Config) -> Result<Assignmen
     if !matches!(edit, Edit::Move(..) | Edit::Split(_)) {
         balance(&mut new, config);
     }
-    new.groups.compact_sort();
+    new.groups.sort();
     Ok(new)
 }
 
@@ -82,7 +81,7 @@ impl Service {
 
         let mut old = self.latest().clone();
         if out.config.bugs.makes(Bug::BalanceUsesHashOrder) {
-            old.groups.compact_sort_by_key(|group| Digest::fingerprint(&(node, group)));
+            old.groups.sort_by_key(|group| Digest::fingerprint(&(node, group)));
         }
         let Ok(assignment) = edited(&old, edit, out.config) else { return };
 

@@ -12,7 +12,6 @@ use super::message::{Message, ToServer, Versioned};
 use super::metadata::Command;
 use super::node::Cx;
 use crate::families::chunked_files::{Chunk, FileFact};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 
 /// A lease. Its first replica is the primary.
@@ -225,7 +224,7 @@ impl Master {
                 lacking.push((count, *chunk));
             }
         }
-        lacking.compact_sort();
+        lacking.sort();
 
         // Clones must leave bandwidth for the clients.
         let limit = cx.config().clones as usize;

@@ -6,7 +6,6 @@ use super::node::Cx;
 use super::weights::window;
 use crate::families::load_balancing::{Op, Policy, RING_POINTS};
 use crate::parts::placement::{Member, Ring};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeId;
 use std::collections::VecDeque;
 
@@ -148,7 +147,7 @@ fn two_choices(pool: &Pool, cx: Cx) -> Choice {
     let second = (first + skipped + cx.choose((count - skipped) as u64) as usize) % count;
 
     let mut both = [pool.healthy[first], pool.healthy[second]];
-    both.compact_sort_by_key(|backend| pool.load(*backend));
+    both.sort_by_key(|backend| pool.load(*backend));
     Choice { backend: both[0], rival: Some(both[1]) }
 }
 

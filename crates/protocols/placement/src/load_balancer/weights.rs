@@ -2,7 +2,6 @@
 
 use super::{Bug, Config};
 use crate::families::load_balancing::Policy;
-use splitbrain_core::compact::CompactSort;
 
 /// Returns the turns of one window, as positions in `weights`.
 pub fn window(weights: &[u32], config: &Config) -> Vec<usize> {
@@ -32,7 +31,7 @@ fn turns(weights: &[i64]) -> impl Iterator<Item = (usize, i64)> {
 /// Turn k of a backend with weight w has the deadline k / w.
 fn by_deadline(weights: &[i64]) -> Vec<usize> {
     let mut turns: Vec<(usize, i64)> = turns(weights).collect();
-    turns.compact_sort_by(|one, other| (one.1 * weights[other.0]).cmp(&(other.1 * weights[one.0])));
+    turns.sort_by(|one, other| (one.1 * weights[other.0]).cmp(&(other.1 * weights[one.0])));
     turns.into_iter().map(|(place, _)| place).collect()
 }
 

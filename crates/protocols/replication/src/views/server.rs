@@ -1,7 +1,6 @@
 //! A server enters views, commits entries and executes them.
 
 use crate::views::{Answers, Change, Copies, Cx, Layout, Message, Mistake, Role, Server, Timer, View, ViewNode};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, Outcome, SortedSet};
 use splitbrain_families::replicated_log::{Command, Index, LogFact, NodeSet, Term};
 use splitbrain_parts::machine::{Answer, Machine};
@@ -179,7 +178,7 @@ impl<L: Layout> Server<L> {
                 let backups = cx.stable().view.in_sync.iter().filter(|server| **server != me);
                 let mut matched: Vec<Index> =
                     backups.map(|server| self.copies.progress[server.index()].matched).collect();
-                matched.compact_sort();
+                matched.sort();
                 matched.iter().rev().nth(copies as usize - 1).copied().unwrap_or_default()
             }
         };

@@ -5,7 +5,6 @@ use super::replica::{merge, only};
 use super::state::{Change, Message, Siblings, Timer};
 use super::{Bug, Config, Dynamo};
 use crate::families::versioned_store::{Version, VersionFact, Versioning};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, Revision, SortedMap};
 use splitbrain_families::store::sessions::{Reply, Token};
 use splitbrain_families::store::{self, Element, Key, Op};
@@ -137,7 +136,7 @@ impl Dynamo {
         let mut nodes = self.preferred(key, cx.nodes());
         let is_exempt = is_read && cx.revision() <= Revision::Second;
         if !self.suspects.is_empty() && !is_exempt && config.bugs.makes(Bug::SuspectsLeaveRing) {
-            nodes.compact_sort_by_key(|node| self.suspects.contains(node));
+            nodes.sort_by_key(|node| self.suspects.contains(node));
         }
 
         // A strict read has no use for substitutes. A strict write still leaves hints with them.

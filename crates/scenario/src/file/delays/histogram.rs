@@ -1,6 +1,5 @@
 //! One histogram in the text format of Prometheus. Its quantiles are those of `histogram_quantile`.
 
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 
 const EXAMPLE: &str = r#"`fsync_seconds_bucket{le="0.002"} 120`"#;
@@ -68,7 +67,7 @@ impl Histogram {
             }
         }
 
-        buckets.compact_sort_by(|one, other| one.le.total_cmp(&other.le));
+        buckets.sort_by(|one, other| one.le.total_cmp(&other.le));
         check_counts(&buckets, total)?;
 
         let metric = series.map_or("", |(metric, _)| metric);

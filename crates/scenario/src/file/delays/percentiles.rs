@@ -2,7 +2,6 @@
 //! beyond the first and the last.
 
 use crate::file::delays::quantiles::{LAST, deviate};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 use std::collections::BTreeMap;
 
@@ -59,7 +58,7 @@ impl<'k> Percentiles<'k> {
             );
         }
 
-        points.compact_sort_by(|one, other| one.share.total_cmp(&other.share));
+        points.sort_by(|one, other| one.share.total_cmp(&other.share));
         let end = |share: f64| points.iter().find(|point| point.share == share).map(|point| point.time);
         let (min, max) = (end(0.0).unwrap_or(Nanos::ZERO), end(1.0).unwrap_or(Nanos(u64::MAX)));
         for point in &mut points {

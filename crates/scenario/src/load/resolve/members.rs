@@ -6,7 +6,6 @@ use crate::protocol::erased::ProtocolType;
 use crate::text::problem::Problem;
 use crate::text::reader::read;
 use serde_json::{Value, json};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{MemberKeys, NodeId, SortedMap};
 use splitbrain_engine::erased::FirstMembers;
 use splitbrain_engine::faults::declared::{Fault, Kind, Target};
@@ -74,7 +73,7 @@ pub(super) fn resolve(
 fn newcomers(faults: &[Fault]) -> SortedMap<NodeId, usize> {
     let is_change = |(_, fault): &(usize, &Fault)| matches!(fault.kind, Kind::Join(_) | Kind::Leave(_));
     let mut changes = Vec::from_iter(faults.iter().enumerate().filter(is_change));
-    changes.compact_sort_by_key(|(_, fault)| (fault.timing.at.is_none(), fault.timing.at.map(|at| at.min)));
+    changes.sort_by_key(|(_, fault)| (fault.timing.at.is_none(), fault.timing.at.map(|at| at.min)));
 
     let mut first = SortedMap::new();
     for (place, fault) in changes {

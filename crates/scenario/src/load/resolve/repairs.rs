@@ -4,7 +4,6 @@ use crate::file::scenario_file::ScenarioFile;
 use crate::load::fault::examples::Vocabulary;
 use crate::load::scenario::Scenario;
 use crate::text::problem::Problem;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_engine::faults::declared::{Fault, Kind, Partition, Shape, Target};
 use splitbrain_engine::network::model::NetworkModel;
@@ -77,7 +76,7 @@ pub(crate) fn remarks(Scenario { file, written_faults, .. }: &Scenario, network:
 /// Finds a partition into sides that begins during one without an end. Returns that one, and its own index and time.
 fn second_partition(faults: &[Fault]) -> Option<(&Fault, usize, Nanos)> {
     let mut timed = Vec::from_iter((0..).zip(faults).filter_map(|(place, it)| Some((it.timing.at?.min, place, it))));
-    timed.compact_sort_by_key(|(at, place, fault)| (*at, !fault.kind.is_repair(), *place));
+    timed.sort_by_key(|(at, place, fault)| (*at, !fault.kind.is_repair(), *place));
 
     let mut open: Option<(Nanos, &Fault)> = None;
     for (at, place, fault) in timed {

@@ -13,7 +13,6 @@ use super::{Servers, next_milli};
 use crate::hunt::cause::{Cause, Severity, are_losses};
 use crate::hunt::job::Job;
 use crate::shrink::Reason;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::external::FileEffect;
 use splitbrain_core::node::failpoints::{FailpointAction, Observed};
 use splitbrain_core::node::places::{Place, form_of_path};
@@ -288,7 +287,7 @@ impl Case<'_> {
         let changes = self.best.finished.recording.iter().flat_map(|recording| &recording.file_changes);
         let lost = changes.filter(|(_, change)| matches!(change.does, FileEffect::Loses(_)));
         let mut needed = Vec::from_iter(SortedSet::from_iter(lost.map(|(_, change)| form_of_path(&change.path))));
-        needed.compact_sort_by_key(|file| !self.servers.known_files.contains(file));
+        needed.sort_by_key(|file| !self.servers.known_files.contains(file));
 
         let mut mutation = self.best.mutation();
         if needed.is_empty() || self.fails_with(&mutation, &needed) {

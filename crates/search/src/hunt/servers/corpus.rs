@@ -7,7 +7,6 @@ use super::faults::{Class, FAULTS_MAX};
 use super::steps::Step;
 use crate::hunt::PlaceCount;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::node::places::{CallKind, Place, PlaceId};
 use std::sync::Arc;
@@ -170,7 +169,7 @@ impl Corpus {
     /// Describes the places at which no failpoint has struck, with those that change the disk first.
     pub fn never_hit(&self) -> Vec<String> {
         let mut missed = Vec::from_iter(self.places.iter().filter(|(_, state)| state.is_seen() && !state.is_hit));
-        missed.compact_sort_by_key(|(_, state)| {
+        missed.sort_by_key(|(_, state)| {
             let changes_disk = state.call.is_some_and(|call| Class::of(call).changes_disk());
             (state.call.is_none(), !changes_disk, state.stake == Stake::Nothing, state.runs)
         });

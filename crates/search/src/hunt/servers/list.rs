@@ -8,7 +8,6 @@ use super::corpus::{Corpus, Pair, PlaceState, Stake};
 use super::faults::{Class, PlaceFault, random_disk};
 use super::near::Focus;
 use super::steps::{Step, are_costly};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::places::{CallKind, Place, PlaceId};
 use splitbrain_core::node::{Digest, Stream};
 use std::sync::Arc;
@@ -61,7 +60,7 @@ impl List {
         let places = self.corpus.places.iter().filter(|(_, state)| state.stake == stake);
         let entries = places.filter_map(|(id, state)| self.best((*id, state), cluster, |_| true, true));
         let mut entries = Vec::from_iter(entries.map(|entry| (entry, draws.next_word())));
-        entries.compact_sort_by_key(|(entry, lot)| (entry.level, *lot));
+        entries.sort_by_key(|(entry, lot)| (entry.level, *lot));
         entries.into_iter().map(|(entry, _)| entry).collect()
     }
 

@@ -6,7 +6,6 @@ use super::oracle::JobOracle;
 use super::reference::{Input, expected};
 use super::{Output, Program, Task};
 use crate::families::chunked_files::{Op, Path};
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use std::collections::BTreeMap;
@@ -150,7 +149,7 @@ impl JobOracle {
         }
 
         let mut sorted = maps.to_vec();
-        sorted.compact_sort();
+        sorted.sort();
         results.require(Check::ExactlyOnce as usize, sorted.iter().copied().eq(0..self.rules.maps), || {
             format!("{name} has used the map tasks {sorted:?}")
         });

@@ -2,7 +2,7 @@
 //! protocols, not even the hash function.
 
 use crate::families::placement::{Rules, Scheme};
-use splitbrain_core::compact::{Cached, CompactSort, Lookup};
+use splitbrain_core::compact::{Cached, Lookup};
 use splitbrain_core::node::{NodeId, SortedMap, mix};
 /// The properties of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -109,7 +109,7 @@ impl ExpectedOwners {
 
         let points = members.iter().flat_map(|node| self.points[node.index()].iter().map(|point| (*point, *node)));
         let mut points: Vec<(u64, NodeId)> = points.collect();
-        points.compact_sort_by_key(|(point, node)| (*point < position, *point, *node));
+        points.sort_by_key(|(point, node)| (*point < position, *point, *node));
         let next: Vec<String> =
             points.iter().take(FOLLOWING).map(|(point, node)| format!("{node} at {}", share(*point))).collect();
         format!("; the key is at {} of the ring, and the next points are {}", share(position), next.join(", "))
@@ -244,7 +244,7 @@ impl ExpectedOwners {
             }
             *rank += 1;
         }
-        ranked.compact_sort_by_key(|(rank, _)| *rank);
+        ranked.sort_by_key(|(rank, _)| *rank);
         ranked.into_iter().take(self.rules.replicas as usize).map(|(_, node)| node).collect()
     }
 }

@@ -1,6 +1,5 @@
 //! The members of a cluster and their zones. The nodes of a zone may fail together.
 
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, SortedMap};
 /// A member of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -97,7 +96,7 @@ impl Zones {
             }
         }
         // The sort is stable, so nodes of the same round keep the order of `walk`.
-        chosen.compact_sort_by_key(|(round, _)| *round);
+        chosen.sort_by_key(|(round, _)| *round);
         chosen.truncate(count as usize);
         chosen.into_iter().map(|(_, node)| node).collect()
     }

@@ -4,7 +4,6 @@ use super::checks::Check;
 use super::oracle::VersionOracle;
 use super::rules::{Changes, Rules};
 use super::versions::Versions;
-use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::Key;
@@ -20,7 +19,7 @@ pub(super) fn clockwise(key: Key, nodes: u32, virtual_nodes: u32, salt: u64) -> 
         distances.push((nearest, node));
     }
 
-    distances.compact_sort_by_key(|distance| *distance);
+    distances.sort_by_key(|distance| *distance);
     distances.into_iter().map(|(_, node)| node).collect()
 }
 
