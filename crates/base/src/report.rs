@@ -1,16 +1,18 @@
 //! Reports on runs for people and programs. Reports only format what traces and summaries contain.
 
-pub use splitbrain_report::{bugs, consistency, measured, problems, scenario, table, transactions};
+pub use splitbrain_report::files::{measured, scenario};
+pub use splitbrain_report::history::{consistency, transactions};
+pub use splitbrain_report::text::{bugs, problems, table};
 
 /// Reports when a failure became likely.
 pub mod cause {
     pub use crate::v1::trace_reports::cause::rises;
-    pub use splitbrain_report::cause::{conclusion, table};
+    pub use splitbrain_report::text::likelihood::{conclusion, table};
 }
 
 /// Selects the steps of a trace that could have caused a violation.
 ///
-/// [`splitbrain_report::causes`](mod@splitbrain_report::causes) has the details.
+/// [`splitbrain_report::explain::happened_before`](mod@splitbrain_report::explain::happened_before) has the details.
 pub mod causes {
     pub use crate::v1::trace_reports::causes::{causes, explanation, story};
 }
@@ -27,26 +29,26 @@ pub mod chart {
 /// Reports the results of an experiment as text and JSON.
 pub mod charted {
     pub use crate::v1::chart_reports::charted::{Results, json, text};
-    pub use splitbrain_report::charted::{of_control, of_law};
+    pub use splitbrain_report::text::experiment::{of_control, of_law};
 }
 
 /// Reports the check of a history. If the history violates the model, the report includes a drawing of the conflicting
 /// operations.
 pub mod check {
     pub use crate::v1::run_reports::check::workload;
-    pub use splitbrain_report::check::{Checked, linearizable};
+    pub use splitbrain_report::history::linearizability::{Checked, linearizable};
 }
 
 /// Reports claims and their evidence.
 pub mod claims {
     pub use crate::v1::run_reports::claims::of_run;
-    pub use splitbrain_report::claims::{Tested, rows, totals};
+    pub use splitbrain_report::text::claims::{Tested, rows, totals};
 }
 
 /// Compares a run with a run of the same seed without faults, to show the cost of the faults.
 pub mod compare {
     pub use crate::v1::trace_reports::compare::difference;
-    pub use splitbrain_report::compare::{as_json, of_runs, of_sweeps};
+    pub use splitbrain_report::text::compare::{as_json, of_runs, of_sweeps};
 }
 
 /// Reports the crashes at every point of every kind of step.
@@ -65,19 +67,19 @@ pub mod export {
     /// A sequence diagram for [Mermaid](https://mermaid.js.org), which GitHub and GitLab draw inside issues.
     pub mod mermaid {
         pub use crate::v1::trace_reports::mermaid::text;
-        pub use splitbrain_report::export::mermaid::STEPS_MAX;
+        pub use splitbrain_report::files::export::mermaid::STEPS_MAX;
     }
 
     /// The trace event format of Chrome, which [Perfetto](https://ui.perfetto.dev) opens.
     ///
-    /// [`splitbrain_report::export::perfetto`](mod@splitbrain_report::export::perfetto) has the details.
+    /// [`splitbrain_report::files::export::perfetto`](mod@splitbrain_report::files::export::perfetto) has the details.
     pub mod perfetto {
         pub use crate::v1::trace_reports::perfetto::json;
     }
 
     /// The log format of [ShiViz](https://bestchai.bitbucket.io/shiviz/), which draws events with vector clocks.
     ///
-    /// [`splitbrain_report::export::shiviz`](mod@splitbrain_report::export::shiviz) has the details.
+    /// [`splitbrain_report::files::export::shiviz`](mod@splitbrain_report::files::export::shiviz) has the details.
     pub mod shiviz {
         pub use crate::v1::trace_reports::shiviz::text;
     }
@@ -97,7 +99,7 @@ pub mod hunt {
 /// Seeds are strings, because many JSON readers round numbers above 2^53.
 pub mod json {
     pub use crate::v1::run_reports::json::run;
-    pub use splitbrain_report::json::ENGINE;
+    pub use splitbrain_report::files::json::ENGINE;
 }
 
 /// Reports sweeps in the JUnit format, which most CI servers display.
@@ -121,19 +123,19 @@ pub mod profiled {
 /// Reports a single run as text.
 pub mod run {
     pub use crate::v1::run_reports::run::{command, command_on, command_with, repeat, text};
-    pub use splitbrain_report::run::{program, quoted, quoted_path};
+    pub use splitbrain_report::text::run::{program, quoted, quoted_path};
 }
 
 /// Selects parts of a trace.
 pub mod selection {
     pub use crate::v1::trace_reports::selection::Selection;
-    pub use splitbrain_report::selection::Place;
+    pub use splitbrain_report::explain::selection::Place;
 }
 
 /// Reports the result of `shrink`.
 pub mod shrunk {
     pub use crate::v1::trace_reports::shrunk::{size, story, story_of, timeline};
-    pub use splitbrain_report::shrunk::{aliases, parts};
+    pub use splitbrain_report::text::schedule::{aliases, parts};
 }
 
 /// Reports a sweep over many seeds as text.
@@ -143,10 +145,10 @@ pub mod sweep {
 
 /// Formats a trace, with one line per event in fixed columns.
 ///
-/// [`splitbrain_report::trace`](mod@splitbrain_report::trace) has the details.
+/// [`splitbrain_report::text::trace`](mod@splitbrain_report::text::trace) has the details.
 pub mod trace {
     pub use crate::v1::trace_reports::trace::{begins_step, draws, entry, selected, standard_error, text, words};
-    pub use splitbrain_report::trace::seconds;
+    pub use splitbrain_report::text::trace::seconds;
 }
 
 /// Reports the result of running a seed twice.
@@ -157,12 +159,12 @@ pub mod twice {
 /// Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 pub mod why {
     pub use crate::v1::trace_reports::why::Explanation;
-    pub use splitbrain_report::why::BUDGET;
+    pub use splitbrain_report::explain::explanation::BUDGET;
 }
 
 /// Reads the file of a history and chooses its checker, as `check` does.
 pub mod checker {
-    pub use splitbrain_report::checker::{
+    pub use splitbrain_report::history::checker::{
         CheckOptions, CheckedFile, Consistency, DataType, NamedField, Order, check_file,
     };
 }

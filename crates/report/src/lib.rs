@@ -1,53 +1,9 @@
-//! Reports on runs for people and programs. Reports only format what traces and summaries contain.
+//! Reports on runs for people and programs.
 
-pub mod account;
-pub mod bugs;
-pub mod cause;
-pub mod causes;
 #[cfg(feature = "charts")]
 pub mod chart;
-pub mod charted;
-pub mod check;
-pub mod checker;
-pub mod claims;
-pub mod compare;
-pub mod consistency;
-mod correction;
-pub mod crash_points;
-mod earlier;
-pub mod examined;
-pub mod explored;
-pub mod export;
-pub mod failure;
-pub mod hunt;
-pub mod json;
-pub mod junit;
-pub mod link;
-pub mod lost_bytes;
-pub mod measured;
-#[cfg(feature = "charts")]
-pub mod nines;
+pub mod explain;
+pub mod files;
+pub mod history;
 pub mod page;
-pub mod places;
-mod power_failures;
-pub mod problems;
-pub mod profiled;
-pub mod properties;
-mod repeats;
-pub mod requests;
-pub mod run;
-pub mod scenario;
-pub mod selection;
-mod sheet;
-pub mod shrunk;
-pub mod smallest;
-pub mod steps;
-pub mod sweep;
-pub mod table;
-mod told;
-pub mod trace;
-pub mod transactions;
-pub mod twice;
-mod unplayable;
-pub mod vocabulary;
-pub mod why;
+pub mod text;

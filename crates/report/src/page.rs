@@ -16,6 +16,7 @@ use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::transcript::packed::{self, Packer};
 use std::io;
 
+pub mod link;
 mod session;
 mod shown;
 

@@ -40,8 +40,8 @@ pub(crate) fn show(shown: &Shown, failure: &mut Failure) {
 /// Describes the steps with the states that they lead to. A run that is not a schedule loses its repetitions.
 #[cfg(feature = "pages")]
 fn steps(Shown { ready, finished, .. }: &Shown, recording: &Recording, failure: &Failure) -> Vec<String> {
-    use splitbrain_report::shrunk::{story, story_of};
-    use splitbrain_report::why::Explanation;
+    use splitbrain_report::explain::explanation::Explanation;
+    use splitbrain_report::text::schedule::{story, story_of};
 
     let file = &ready.scenario().file;
     if file.schedule.is_some() {

@@ -3,8 +3,8 @@
 use crate::{check_size, entries, in_words, on_progress, on_status, read};
 use serde_json::{Value, json};
 use splitbrain_registry::{Entry, find};
-use splitbrain_report::hunt::verdict;
-use splitbrain_report::smallest::{Failing, Shrunk, concise};
+use splitbrain_report::explain::smallest::{Failing, Shrunk, concise};
+use splitbrain_report::text::hunt::verdict;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{Candidate, Hunt, Method, candidates, hunt};
 use std::sync::atomic::AtomicBool;

@@ -37,7 +37,7 @@ pub mod charted {
         pub vacuous: Vec<String>,
     }
 
-    convert_struct!(Results = inner::charted::Results {
+    convert_struct!(Results = inner::text::experiment::Results {
         findings, bounds, caveats, controls, vacuous; ; hidden, summary, numbers, answers, set_up, command
     });
 
@@ -48,7 +48,11 @@ pub mod charted {
 
         /// Evaluates the samples of an experiment.
         pub fn of(experiment: &Experiment, measured: &Measured, controls: Vec<ControlFinding>) -> Self {
-            Released::from_inner(inner::charted::Results::of(&experiment.to_inner(), &measured.to_inner(), controls))
+            Released::from_inner(inner::text::experiment::Results::of(
+                &experiment.to_inner(),
+                &measured.to_inner(),
+                controls,
+            ))
         }
 
         /// Formats the question, the results and the files written.
@@ -68,17 +72,17 @@ pub mod profiled {
 
     /// Returns the command that repeats a run of a profile.
     pub fn repeat(profile: &Profile, point: &ProfilePoint, run: &ProfiledRun) -> String {
-        inner::profiled::repeat(&profile.to_inner(), point, run)
+        inner::text::profiled::repeat(&profile.to_inner(), point, run)
     }
 
     /// Formats the table of limits, the commands that repeat unsafe and undecided runs, and the files written.
     pub fn text(profile: &Profile, written: &[PathBuf]) -> String {
-        inner::profiled::text(&profile.to_inner(), written)
+        inner::text::profiled::text(&profile.to_inner(), written)
     }
 
     /// Formats the limits as one line of JSON.
     pub fn json(profile: &Profile, written: &[PathBuf]) -> String {
-        inner::profiled::json(&profile.to_inner(), written)
+        inner::text::profiled::json(&profile.to_inner(), written)
     }
 }
 
@@ -109,7 +113,12 @@ pub mod chart {
     /// # Errors
     /// If the picture cannot be drawn.
     pub fn of_run(experiment: &Experiment, run: &Finished, style: Style) -> Result<Files, String> {
-        inner::chart::of_run(&experiment.to_inner(), &run.to_inner(), &inner::charted::Results::default(), style)
+        inner::chart::of_run(
+            &experiment.to_inner(),
+            &run.to_inner(),
+            &inner::text::experiment::Results::default(),
+            style,
+        )
     }
 
     /// Creates the chart of an experiment from its samples and from the numbers estimated from them.
@@ -140,7 +149,7 @@ pub mod chart {
     impl Gallery {
         /// Adds a chart whose files are called `stem`, with the command that draws it.
         pub fn add(&mut self, experiment: &Experiment, stem: &str, command: &str, findings: &[Finding]) {
-            let results = inner::charted::Results { findings: findings.to_vec(), ..Default::default() };
+            let results = inner::text::experiment::Results { findings: findings.to_vec(), ..Default::default() };
             self.0.add(&experiment.to_inner(), stem, command, &results)
         }
 

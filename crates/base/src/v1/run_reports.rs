@@ -28,22 +28,22 @@ pub mod run {
 
     /// Returns a command for the same scenario and seed: `splitbrain run FILE --seed 7 --set k=v`.
     pub fn command(verb: &str, scenario: &Scenario, seed: u64) -> String {
-        inner::run::command(verb, &scenario.to_inner(), seed)
+        inner::text::run::command(verb, &scenario.to_inner(), seed)
     }
 
     /// Returns the same command with further options, such as ` --twice`.
     pub fn command_with(verb: &str, scenario: &Scenario, seed: u64, more: &str) -> String {
-        inner::run::command_with(verb, &scenario.to_inner(), seed, more)
+        inner::text::run::command_with(verb, &scenario.to_inner(), seed, more)
     }
 
     /// Returns a command for a scenario, with `options` before the overrides.
     pub fn command_on(verb: &str, scenario: &Scenario, options: &str) -> String {
-        inner::run::command_on(verb, &scenario.to_inner(), options)
+        inner::text::run::command_on(verb, &scenario.to_inner(), options)
     }
 
     /// Returns the command that repeats a run. It includes `--twice` if the seed ran twice.
     pub fn repeat(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
-        inner::run::repeat(&scenario.to_inner(), seed, &finished.to_inner())
+        inner::text::run::repeat(&scenario.to_inner(), seed, &finished.to_inner())
     }
 
     /// Formats the report on a run: the verdict first, then the length, faults, clients, checks and digest.
@@ -59,7 +59,7 @@ pub mod run {
         verbose: bool,
     ) -> String {
         let run = (&finished.to_inner(), &Default::default());
-        inner::run::text_with(&entry.to_inner(), &scenario.to_inner(), seed, run, seeds, verbose)
+        inner::text::run::text_with(&entry.to_inner(), &scenario.to_inner(), seed, run, seeds, verbose)
     }
 }
 
@@ -68,7 +68,7 @@ pub mod json {
 
     /// Returns the report on one run.
     pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
-        inner::json::run(&scenario.to_inner(), seed, &finished.to_inner())
+        inner::files::json::run(&scenario.to_inner(), seed, &finished.to_inner())
     }
 }
 
@@ -77,12 +77,12 @@ pub mod twice {
 
     /// Returns the result as JSON. It is null if no two runs were compared.
     pub fn json(twice: Option<&Twice>) -> Value {
-        inner::twice::json(twice.map(Twice::to_inner).as_ref())
+        inner::text::twice::json(twice.map(Twice::to_inner).as_ref())
     }
 
     /// Returns a difference as JSON.
     pub fn difference_json(difference: &Difference) -> Value {
-        inner::twice::difference_json(&difference.to_inner())
+        inner::text::twice::difference_json(&difference.to_inner())
     }
 }
 
@@ -91,7 +91,7 @@ pub mod claims {
 
     /// Describes a run in one line.
     pub fn of_run(scenario: &Scenario, run: &Finished) -> String {
-        inner::claims::of_run(&scenario.to_inner(), &run.to_inner())
+        inner::text::claims::of_run(&scenario.to_inner(), &run.to_inner())
     }
 }
 
@@ -101,12 +101,17 @@ pub mod sweep {
     /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the
     /// command to repeat it.
     pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String {
-        inner::sweep::text(&entry.to_inner(), &scenario.to_inner(), (&report.to_inner(), &Default::default()), true)
+        inner::text::sweep::text(
+            &entry.to_inner(),
+            &scenario.to_inner(),
+            (&report.to_inner(), &Default::default()),
+            true,
+        )
     }
 
     /// Formats a table with one line for each scenario.
     pub fn summary(reports: &[(String, SweepReport)]) -> Vec<String> {
-        inner::sweep::summary(&named_sweeps(reports))
+        inner::text::sweep::summary(&named_sweeps(reports))
     }
 }
 
@@ -116,7 +121,7 @@ pub mod junit {
     /// Formats one test case for each sweep.
     pub fn text(sweeps: &[(String, SweepReport)]) -> String {
         let finished = named_sweeps(sweeps).into_iter().map(|(name, report)| (name, Some(report)));
-        inner::junit::text(&Vec::from_iter(finished))
+        inner::files::junit::text(&Vec::from_iter(finished))
     }
 }
 
@@ -125,17 +130,17 @@ pub mod hunt {
 
     /// Returns the command that repeats a hunt.
     pub fn command(scenario: &Scenario, seeds: SeedRange, all: bool, guided: bool) -> String {
-        inner::hunt::command(&scenario.to_inner(), seeds, all, guided)
+        inner::text::hunt::command(&scenario.to_inner(), seeds, all, guided)
     }
 
     /// Returns the verdict on a hunt. If the scenario expects a violation, finding one is a success.
     pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
-        inner::hunt::verdict(&scenario.to_inner(), &hunt.to_inner())
+        inner::text::hunt::verdict(&scenario.to_inner(), &hunt.to_inner())
     }
 
     /// Formats the report: what was found and how, and what each plan has shown.
     pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt, all: bool) -> String {
-        inner::hunt::text(
+        inner::text::hunt::text(
             &entry.to_inner(),
             &scenario.to_inner(),
             &all_to_inner(candidates),
@@ -147,7 +152,12 @@ pub mod hunt {
 
     /// Returns the content of [`text`] as JSON.
     pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt) -> Value {
-        inner::hunt::json(&entry.to_inner(), &scenario.to_inner(), &all_to_inner(candidates), (&hunt.to_inner(), &[]))
+        inner::text::hunt::json(
+            &entry.to_inner(),
+            &scenario.to_inner(),
+            &all_to_inner(candidates),
+            (&hunt.to_inner(), &[]),
+        )
     }
 }
 
@@ -157,7 +167,7 @@ pub mod crash_points {
     /// Formats the results for one seed: each kind of step, and each kind of failure with a command that repeats it.
     /// Returns the verdict too. After an interrupt, `crashed` is shorter than `points`.
     pub fn text(scenario: &Scenario, seed: u64, points: &[CrashPoint], crashed: &[Crashed]) -> (VerdictKind, String) {
-        inner::crash_points::text(&scenario.to_inner(), seed, points, crashed)
+        inner::text::crash_points::text(&scenario.to_inner(), seed, points, crashed)
     }
 }
 
@@ -167,38 +177,38 @@ pub mod explored {
     /// Formats the result: the size of the search, the reason why it ended, and the shortest schedule that leads to a
     /// violation.
     pub fn text(scenario: &Scenario, exploration: &Exploration) -> String {
-        inner::explored::text(&scenario.to_inner(), exploration)
+        inner::text::explored::text(&scenario.to_inner(), exploration)
     }
 
     /// Formats the result like [`text`], with what the options assume and what they have found.
     pub fn text_with(scenario: &Scenario, explored: &Explored, options: &Options) -> String {
-        inner::explored::text_with(&scenario.to_inner(), explored, options)
+        inner::text::explored::text_with(&scenario.to_inner(), explored, options)
     }
 
     /// Returns the content of [`text`] as JSON.
     pub fn json(scenario: &Scenario, exploration: &Exploration) -> serde_json::Value {
-        inner::explored::json(&scenario.to_inner(), exploration)
+        inner::text::explored::json(&scenario.to_inner(), exploration)
     }
 
     /// Returns the content of [`text_with`] as JSON. Each option adds its own keys.
     pub fn json_with(scenario: &Scenario, explored: &Explored, options: &Options) -> serde_json::Value {
-        inner::explored::json_with(&scenario.to_inner(), explored, options)
+        inner::text::explored::json_with(&scenario.to_inner(), explored, options)
     }
 
     /// Returns a scenario that replays the violation. Returns `None` if the search found none.
     pub fn counterexample(scenario: &Scenario, exploration: &Exploration) -> Option<serde_json::Value> {
-        inner::explored::counterexample(&scenario.to_inner(), exploration)
+        inner::text::explored::counterexample(&scenario.to_inner(), exploration)
     }
 }
 
 pub mod check {
     use super::*;
-    use inner::check::Checked;
+    use inner::history::linearizability::Checked;
     use splitbrain_consistency::workloads::Report;
 
     /// Reports the check of a workload.
     pub fn workload(history: &History, workload: Workload, report: &Report) -> Checked {
-        inner::check::findings(history, workload.word(), report)
+        inner::history::linearizability::findings(history, workload.word(), report)
     }
 }
 
@@ -235,7 +245,7 @@ pub mod failure {
         pub scenario: Value,
     }
 
-    convert_struct!(FailureFile = inner::failure::FailureFile {
+    convert_struct!(FailureFile = inner::files::failure::FailureFile {
         engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario;
         ; struck, host, cause, control, hunted, accepted
     });
@@ -248,7 +258,7 @@ pub mod failure {
             (reason, evidence): (&Reason, &str),
             recording: &Recording,
         ) -> Self {
-            Released::from_inner(inner::failure::FailureFile::new(
+            Released::from_inner(inner::files::failure::FailureFile::new(
                 scenario,
                 (id, seed, digest),
                 (reason, evidence),

@@ -24,38 +24,38 @@ pub mod trace {
 
     /// Formats the trace of a recorded run.
     pub fn text(recording: &Recording) -> String {
-        inner::trace::text(&recording.to_inner())
+        inner::text::trace::text(&recording.to_inner())
     }
 
     /// Formats some lines of a trace.
     pub fn selected(lines: &[&Line]) -> String {
-        inner::trace::selected(&Vec::from_iter(&all_to_inner(lines.iter().copied())))
+        inner::text::trace::selected(&Vec::from_iter(&all_to_inner(lines.iter().copied())))
     }
 
     /// Returns what the program of a node has written to its log, each line with its time.
     pub fn standard_error(recording: &Recording, node: NodeId) -> String {
-        inner::trace::standard_error(&recording.to_inner(), node)
+        inner::text::trace::standard_error(&recording.to_inner(), node)
     }
 
     /// Returns all random draws of a run, one per line: the time, and the draw as an element of `run.draws`.
     pub fn draws(recording: &Recording) -> String {
-        inner::trace::draws(&recording.to_inner())
+        inner::text::trace::draws(&recording.to_inner())
     }
 
     /// Formats a single event without time and step.
     pub fn entry(line: &Line) -> String {
-        inner::trace::entry(&line.to_inner())
+        inner::text::trace::entry(&line.to_inner())
     }
 
     /// Returns whether an event has a line with a time and a step. Other events are consequences of the one before
     /// them.
     pub fn begins_step(what: &TraceEvent) -> bool {
-        inner::trace::begins_step(&what.to_inner())
+        inner::text::trace::begins_step(&what.to_inner())
     }
 
     /// Describes an event.
     pub fn words(what: &TraceEvent) -> String {
-        inner::trace::words(&what.to_inner())
+        inner::text::trace::words(&what.to_inner())
     }
 }
 
@@ -65,7 +65,7 @@ pub mod cause {
     /// Names the steps at which the share rose by much and stayed high, the largest rise first. If a rise could not be
     /// narrowed down to a single step, names the range.
     pub fn rises(branchings: &[Branching], futures: u64, recording: &Recording) -> Vec<String> {
-        inner::cause::rises(branchings, futures, &recording.to_inner())
+        inner::text::likelihood::rises(branchings, futures, &recording.to_inner())
     }
 }
 
@@ -78,19 +78,19 @@ pub mod causes {
     /// everywhere explains nothing, so the rarest names come first. Crashes, partitions and changes of roles between
     /// these steps belong to the story too. Returns no lines if nothing is violated.
     pub fn story(recording: &Recording) -> Vec<usize> {
-        inner::causes::story(&recording.to_inner())
+        inner::explain::happened_before::story(&recording.to_inner())
     }
 
     /// Returns all lines of the steps that explain the violation, in order. Returns `None` if nothing is violated.
     pub fn explanation(recording: &Recording) -> Option<Vec<&Line>> {
         let copy = recording.to_inner();
-        Some(originals(&recording.lines, &copy.lines, inner::causes::explanation(&copy)?))
+        Some(originals(&recording.lines, &copy.lines, inner::explain::happened_before::explanation(&copy)?))
     }
 
     /// Returns the lines of the trace that could have caused the violation, in order. Returns `None` if there is none.
     pub fn causes(recording: &Recording) -> Option<Vec<&Line>> {
         let copy = recording.to_inner();
-        Some(originals(&recording.lines, &copy.lines, inner::causes::causes(&copy)?))
+        Some(originals(&recording.lines, &copy.lines, inner::explain::happened_before::causes(&copy)?))
     }
 }
 
@@ -99,7 +99,7 @@ pub mod compare {
 
     /// Shows where two traces part: the last common lines, and the next lines of each.
     pub fn difference(first: &Recording, second: &Recording) -> Vec<String> {
-        inner::compare::difference(&first.to_inner(), &second.to_inner())
+        inner::text::compare::difference(&first.to_inner(), &second.to_inner())
     }
 }
 
@@ -111,7 +111,7 @@ pub mod mermaid {
     /// # Errors
     /// If there are more than `STEPS_MAX` steps.
     pub fn text(lines: &[&Line], nodes: u32) -> Result<String, usize> {
-        inner::export::mermaid::text(&Vec::from_iter(&all_to_inner(lines.iter().copied())), nodes)
+        inner::files::export::mermaid::text(&Vec::from_iter(&all_to_inner(lines.iter().copied())), nodes)
     }
 }
 
@@ -120,7 +120,7 @@ pub mod perfetto {
 
     /// Formats a whole trace.
     pub fn json(recording: &Recording, nodes: u32) -> Value {
-        inner::export::perfetto::json(&recording.to_inner(), nodes)
+        inner::files::export::perfetto::json(&recording.to_inner(), nodes)
     }
 }
 
@@ -129,7 +129,7 @@ pub mod shiviz {
 
     /// Formats a whole trace. Clocks need all events, so a part of a trace would be useless.
     pub fn text(recording: &Recording) -> String {
-        inner::export::shiviz::text(&recording.to_inner())
+        inner::files::export::shiviz::text(&recording.to_inner())
     }
 }
 
@@ -148,29 +148,29 @@ pub mod shrunk {
 
     /// Describes the size of a run: `5 nodes, 3 faults, 2 clients, 100 operations, 2,527 steps`.
     pub fn size(file: &ScenarioFile, steps: u64) -> String {
-        inner::shrunk::size(&file.to_inner(), steps)
+        inner::text::schedule::size(&file.to_inner(), steps)
     }
 
     /// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.
     pub fn timeline(recording: &Recording) -> Vec<String> {
-        inner::shrunk::timeline(&recording.to_inner())
+        inner::text::schedule::timeline(&recording.to_inner())
     }
 
     /// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.
     pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
-        inner::shrunk::story(&recording.to_inner(), nodes)
+        inner::text::schedule::story(&recording.to_inner(), nodes)
     }
 
     /// Formats some lines of a run that depends on time as a story: each step with its time, the new state and the
     /// facts.
     pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
-        inner::shrunk::story_of(&Vec::from_iter(&all_to_inner(events.iter().copied())), nodes)
+        inner::text::schedule::story_of(&Vec::from_iter(&all_to_inner(events.iter().copied())), nodes)
     }
 }
 
 pub mod selection {
     use super::*;
-    use inner::selection::Place;
+    use inner::explain::selection::Place;
 
     /// The lines of a trace to show. All conditions must be met. The default selects everything.
     #[derive(Clone, Debug, Default)]
@@ -193,7 +193,7 @@ pub mod selection {
         pub why: bool,
     }
 
-    convert_struct!(Selection = inner::selection::Selection { nodes, about, from, until, last, facts, causes, why; });
+    convert_struct!(Selection = inner::explain::selection::Selection { nodes, about, from, until, last, facts, causes, why; });
 
     impl Selection {
         /// Returns the selected lines, each with the line that begins its step.
@@ -223,7 +223,7 @@ pub mod why {
         pub cycle: Option<Vec<usize>>,
     }
 
-    convert_struct!(Explanation = inner::why::Explanation { steps, cycle; });
+    convert_struct!(Explanation = inner::explain::explanation::Explanation { steps, cycle; });
 
     impl Explanation {
         /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See `needed_steps`
@@ -235,7 +235,7 @@ pub mod why {
             interrupted: &AtomicBool,
             progress: &mut dyn FnMut(usize),
         ) -> Option<Self> {
-            Released::from_inner(inner::why::Explanation::of(
+            Released::from_inner(inner::explain::explanation::Explanation::of(
                 &Adapter::new(ready),
                 (seed, &finished.to_inner()),
                 budget,
@@ -246,7 +246,7 @@ pub mod why {
 
         /// Explains a failure of `check` that no schedule repeats, by leaving out the repetitions in the run.
         pub fn by_condensing(finished: &Finished, recording: &Recording, check: &str) -> Self {
-            Released::from_inner(inner::why::Explanation::by_condensing(
+            Released::from_inner(inner::explain::explanation::Explanation::by_condensing(
                 &finished.to_inner(),
                 &recording.to_inner(),
                 check,

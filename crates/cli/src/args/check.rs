@@ -4,7 +4,7 @@ use clap::{Args, ValueEnum};
 use splitbrain_consistency::format::{Format, edn};
 use splitbrain_consistency::history::Value;
 use splitbrain_engine::units::Size;
-use splitbrain_report::checker::{CheckOptions, Consistency, DataType, NamedField, Order, format_named};
+use splitbrain_report::history::checker::{CheckOptions, Consistency, DataType, NamedField, Order, format_named};
 use std::path::PathBuf;
 
 #[derive(Clone, Debug, Args)]

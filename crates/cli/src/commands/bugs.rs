@@ -15,8 +15,8 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_report::bugs::{Row, csv, head, line};
-use splitbrain_report::smallest::Failing;
+use splitbrain_report::explain::smallest::Failing;
+use splitbrain_report::text::bugs::{Row, csv, head, line};
 use splitbrain_scenario::SeedRange;
 use splitbrain_search::hunt::{Method, hunt};
 

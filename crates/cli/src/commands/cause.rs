@@ -13,9 +13,9 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::run::command;
-use splitbrain_report::why::{BUDGET, Explanation};
-use splitbrain_report::{cause as text, shrunk, trace};
+use splitbrain_report::explain::explanation::{BUDGET, Explanation};
+use splitbrain_report::text::run::command;
+use splitbrain_report::text::{likelihood as text, schedule, trace};
 use splitbrain_scenario::{Scenario, ScenarioFile};
 use splitbrain_search::cause::{Branching, branch};
 use splitbrain_search::shrink::{Reason, first_failure};
@@ -107,7 +107,7 @@ fn of_schedule(Opened { scenario, ready, .. }: &Opened, as_json: bool) -> Result
 
     let mut lines = heading(scenario, &reason, &evidence);
     lines.push(format!("cause      {conclusion}"));
-    lines.extend(shrunk::story_of(&steps, scenario.file.nodes));
+    lines.extend(schedule::story_of(&steps, scenario.file.nodes));
     print(&joined(lines)).map(|()| code)
 }
 

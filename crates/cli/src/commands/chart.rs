@@ -17,8 +17,8 @@ use splitbrain_experiment::{
     drawn, failed_run, measure, timeline,
 };
 use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
-use splitbrain_report::charted::Results;
-use splitbrain_report::run::{permission, program, quoted_path};
+use splitbrain_report::text::experiment::Results;
+use splitbrain_report::text::run::{permission, program, quoted_path};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};

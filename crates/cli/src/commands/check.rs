@@ -7,9 +7,9 @@ use crate::shared::signals::{EXIT_CODE, unless_interrupted};
 use crate::shared::write::{Destination, Format, claim, protect, write_files};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::check::Checked;
-use splitbrain_report::checker::{HistoryFile, histories};
-use splitbrain_report::consistency;
+use splitbrain_report::history::checker::{HistoryFile, histories};
+use splitbrain_report::history::consistency;
+use splitbrain_report::history::linearizability::Checked;
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 

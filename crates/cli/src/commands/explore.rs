@@ -13,8 +13,8 @@ use crate::shared::write::write_files;
 use crate::shared::{read, set_aside};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::{Entry, find};
-use splitbrain_report::explored::{counterexample, json_with, text_with};
-use splitbrain_report::scenario;
+use splitbrain_report::files::scenario;
+use splitbrain_report::text::explored::{counterexample, json_with, text_with};
 use splitbrain_scenario::VerdictKind::Unmet;
 use splitbrain_search::explore::{Ended, Exploration, Explored, Limits, Options};
 

@@ -15,8 +15,8 @@ use splitbrain_core::node::inspection::{Breakpoint, Errand, Findings, Inspection
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::failure::FailureFile;
-use splitbrain_report::table::{count, number};
+use splitbrain_report::files::failure::FailureFile;
+use splitbrain_report::text::table::{count, number};
 use splitbrain_scenario::{RunOptions, Runnable};
 use std::collections::BTreeSet;
 use std::path::Component::ParentDir;

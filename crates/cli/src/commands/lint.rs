@@ -11,7 +11,7 @@ use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::run::{command_on, text_with};
+use splitbrain_report::text::run::{command_on, text_with};
 use splitbrain_scenario::VerdictKind;
 
 /// The check that reports mistakes in the code of a node.
@@ -42,7 +42,7 @@ pub(crate) fn run(catalog: &Catalog, args: &LintArgs, quiet: bool) -> Result<u8,
         if matches!(&finished.summary.ending, Ending::Violated(found) if found.invariant == ACCUSED) {
             progress.clear();
             if args.json {
-                let run = splitbrain_report::json::run(scenario, seed, &finished);
+                let run = splitbrain_report::files::json::run(scenario, seed, &finished);
                 print_json(&json!({ "scenario": scenario.id, "verdict": VerdictKind::Violated, "run": run }))?;
             } else {
                 print_report(&text_with(opened.entry, scenario, seed, (&finished, &Default::default()), None, false))?;

@@ -18,7 +18,7 @@ use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_experiment::{ChartKind, Metric, Question};
 use splitbrain_registry::{Entry, Source, scenario_schema};
-use splitbrain_report::run::{permission, program, quoted_path};
+use splitbrain_report::text::run::{permission, program, quoted_path};
 use splitbrain_scenario::{Scenario, apply_override};
 use std::path::Path;
 
@@ -114,7 +114,7 @@ fn changed(catalog: &Catalog, text: String, args: &NewArgs) -> Result<String, Fa
     for change in &overrides {
         apply_override(&mut value, change).map_err(|problem| Failure::Bad(problem.message))?;
     }
-    Ok(splitbrain_report::scenario::text(&value))
+    Ok(splitbrain_report::files::scenario::text(&value))
 }
 
 fn unknown_name(catalog: &Catalog, name: &str) -> Failure {
@@ -158,7 +158,7 @@ pub(crate) fn write(entries: &[Entry], text: &str, out: Option<&Path>) -> Result
 /// Converts a scenario to YAML if the name of its file asks for that. JSON is valid YAML too.
 fn in_format_of(path: &Path, json: &str) -> String {
     let is_yaml = path.extension().is_some_and(|it| it.eq_ignore_ascii_case("yaml") || it.eq_ignore_ascii_case("yml"));
-    let yaml = || splitbrain_report::scenario::yaml(&splitbrain_scenario::json_of(json).ok()?);
+    let yaml = || splitbrain_report::files::scenario::yaml(&splitbrain_scenario::json_of(json).ok()?);
     is_yaml.then(yaml).flatten().unwrap_or_else(|| json.to_owned())
 }
 

@@ -12,7 +12,7 @@ use crate::shared::set_aside;
 use crate::shared::signals::EXIT_CODE;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::page::Session;
-use splitbrain_report::run::command;
+use splitbrain_report::text::run::command;
 
 pub(crate) fn run(catalog: &Catalog, args: &PlayArgs) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;

@@ -13,7 +13,7 @@ use splitbrain_experiment::Unmeasured;
 use splitbrain_experiment::profile::{Gauge, Profile, Stress, Subject};
 use splitbrain_registry::find;
 use splitbrain_report::chart::{Style, profile_files};
-use splitbrain_report::profiled;
+use splitbrain_report::text::profiled;
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 

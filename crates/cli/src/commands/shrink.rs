@@ -10,8 +10,8 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{as_json, claim_out, show, shrink, write};
 use crate::shared::workers::workers;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::run::command;
-use splitbrain_report::smallest::Failing;
+use splitbrain_report::explain::smallest::Failing;
+use splitbrain_report::text::run::command;
 
 pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;

@@ -20,9 +20,10 @@ use junit::Junit;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::smallest::Failing;
-use splitbrain_report::vocabulary::Vocabulary;
-use splitbrain_report::{compare, json::ENGINE, measured, run::command, sweep as text, table::number, twice};
+use splitbrain_report::explain::smallest::Failing;
+use splitbrain_report::files::{json::ENGINE, measured};
+use splitbrain_report::text::vocabulary::Vocabulary;
+use splitbrain_report::text::{compare, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
 use splitbrain_search::sweep::{Group, Repeat, SweepReport, Work, sweep_with};
@@ -290,7 +291,7 @@ fn print_one(
 ) -> Result<VerdictKind, Failure> {
     let Opened { entry, scenario, .. } = &swept.opened;
     if args.json {
-        let sweep = splitbrain_report::properties::added_to(json!(report), &report.sometimes);
+        let sweep = splitbrain_report::text::properties::added_to(json!(report), &report.sometimes);
         let mut line =
             json!({ "engine": ENGINE, "scenario": scenario.id, "overrides": scenario.overrides, "sweep": sweep });
         if let Some(difference) = &report.twice.difference {

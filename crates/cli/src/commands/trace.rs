@@ -17,15 +17,15 @@ use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::export::{mermaid, perfetto, shiviz};
-use splitbrain_report::lost_bytes::{Destruction, destructions};
-use splitbrain_report::run::{command, conclusions, failure};
-use splitbrain_report::selection::Selection;
-use splitbrain_report::shrunk::{aliases, other_names};
-use splitbrain_report::steps::Steps;
-use splitbrain_report::vocabulary::Vocabulary;
-use splitbrain_report::why::{BUDGET, Explanation, abridged};
-use splitbrain_report::{table::count, table::number, trace};
+use splitbrain_report::explain::explanation::{BUDGET, Explanation, abridged};
+use splitbrain_report::explain::lost_bytes::{Destruction, destructions};
+use splitbrain_report::explain::selection::Selection;
+use splitbrain_report::files::export::{mermaid, perfetto, shiviz};
+use splitbrain_report::text::run::{command, conclusions, failure};
+use splitbrain_report::text::schedule::{aliases, other_names};
+use splitbrain_report::text::steps::Steps;
+use splitbrain_report::text::vocabulary::Vocabulary;
+use splitbrain_report::text::{table::count, table::number, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
 
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {

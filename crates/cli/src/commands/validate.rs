@@ -9,7 +9,7 @@ use crate::shared::output::{Failure, print, print_data, print_error, print_json,
 use crate::shared::read::{self, Kind};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::table::count;
+use splitbrain_report::text::table::count;
 use splitbrain_scenario::{Problem, ScenarioError, Seed, isolation};
 
 pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure> {

@@ -4,7 +4,7 @@
 use crate::args::{JobFile, Share, Spread};
 use crate::shared::output::{Failure, print_bytes, say};
 use crate::shared::write::{Format, Kind, claim, write_files};
-use splitbrain_report::table::count;
+use splitbrain_report::text::table::count;
 use splitbrain_results::jobs::{Job, SbatchOptions, ShardCommand, Submission, shard_of_task, short_name, utf8};
 use splitbrain_results::{Campaign, Folder, Journal, Shard, Survey, Trouble};
 use std::ffi::OsString;

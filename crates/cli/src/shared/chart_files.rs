@@ -5,7 +5,7 @@ use crate::shared::provenance::stamped;
 use crate::shared::write::{Destination, Format, claim, write_files};
 use serde_json::Value;
 use splitbrain_report::chart::Files;
-use splitbrain_report::scenario;
+use splitbrain_report::files::scenario;
 use std::path::{Path, PathBuf};
 
 pub(crate) struct ChartFiles {

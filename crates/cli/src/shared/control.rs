@@ -6,8 +6,8 @@ use crate::shared::workers::Workers;
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_report::failure::FailureFile;
-use splitbrain_report::table::count;
+use splitbrain_report::files::failure::FailureFile;
+use splitbrain_report::text::table::count;
 use splitbrain_scenario::{Runnable, Scenario};
 use splitbrain_search::replay::{Control, Rate, Stored};
 

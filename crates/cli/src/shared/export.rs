@@ -5,7 +5,7 @@ use crate::shared::provenance::stamped;
 use serde_json::json;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::run::schedule;
-use splitbrain_report::scenario;
+use splitbrain_report::files::scenario;
 use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed};
 
 /// Returns a scenario whose schedule replays this run. The replay has the same digest.

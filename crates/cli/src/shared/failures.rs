@@ -12,7 +12,7 @@ use serde_json::Value;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_report::failure::FailureFile;
+use splitbrain_report::files::failure::FailureFile;
 use splitbrain_scenario::{Finished, Runnable, Scenario, VerdictKind, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::shrink::Reason;

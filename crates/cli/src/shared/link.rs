@@ -3,7 +3,7 @@
 use crate::shared::stored_run::Doubt;
 use serde::Deserialize;
 use splitbrain_registry::{Entry, find, scenario_text};
-use splitbrain_report::link::unpack;
+use splitbrain_report::page::link::unpack;
 use splitbrain_scenario::{LINK_MARK, Scenario, ScenarioError, Seed};
 use splitbrain_search::branches::shown;
 

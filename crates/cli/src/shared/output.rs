@@ -5,7 +5,7 @@ use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use splitbrain_core::spec::escape;
 pub(crate) use splitbrain_core::text::plain;
-use splitbrain_report::problems;
+use splitbrain_report::text::problems;
 use splitbrain_scenario::ScenarioError;
 use std::fmt;
 use std::io::{self, ErrorKind, Write};

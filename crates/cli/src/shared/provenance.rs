@@ -5,7 +5,7 @@
 use crate::args::Spread;
 use crate::shared::campaign::split_off;
 use serde_json::{Value, json};
-use splitbrain_report::run::{program, quoted};
+use splitbrain_report::text::run::{program, quoted};
 use std::sync::{Mutex, PoisonError};
 
 /// The options that change where and how quickly a file is written, but not its content.

@@ -6,7 +6,7 @@ use crate::shared::link;
 use serde_json::{Value, json};
 use splitbrain_experiment::{Claim, Experiment, ExperimentFile};
 use splitbrain_registry::{Entry, scenario_text};
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::ScriptFile;
 use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of, json_of};
 use std::path::Path;
@@ -67,7 +67,7 @@ pub(crate) fn text(path: &Path) -> Result<String, String> {
 
 /// Returns the failure file with this name, if it is one.
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-pub(crate) fn failure(catalog: &Catalog, name: &Path) -> Option<splitbrain_report::failure::FailureFile> {
+pub(crate) fn failure(catalog: &Catalog, name: &Path) -> Option<splitbrain_report::files::failure::FailureFile> {
     let stored = catalog.stored(name).map(|input| input.text.clone());
     json_of(&stored.or_else(|| text(&catalog.file(name)?).ok())?).ok()
 }

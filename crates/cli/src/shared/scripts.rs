@@ -4,7 +4,7 @@ use crate::shared::link::is_link;
 use crate::shared::output::warn_once;
 use serde_json::{Value, json};
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
 use splitbrain_scenario::{Runnable, Scenario, json_of};
 use std::path::Path;

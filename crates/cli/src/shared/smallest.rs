@@ -7,9 +7,9 @@ use crate::shared::write::{Destination, Format, claim, write_files};
 use serde_json::{Value, json};
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::run::{command, permission, program, quoted_path};
-use splitbrain_report::scenario::text;
-use splitbrain_report::smallest::{Failing, Shrunk, concise};
+use splitbrain_report::explain::smallest::{Failing, Shrunk, concise};
+use splitbrain_report::files::scenario::text;
+use splitbrain_report::text::run::{command, permission, program, quoted_path};
 use splitbrain_scenario::Scenario;
 use std::path::{Path, PathBuf};
 

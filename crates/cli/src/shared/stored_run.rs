@@ -2,7 +2,7 @@
 
 use crate::shared::output::warn_once;
 use crate::shared::provenance;
-use splitbrain_report::run::{permission, program, quoted_path};
+use splitbrain_report::text::run::{permission, program, quoted_path};
 use splitbrain_scenario::{Finished, Scenario, Seed};
 
 /// Why the run of a stored seed may not be the stored run.

@@ -91,7 +91,7 @@ mod native {
     use super::{namespace, packed};
     use crate::shared::output::{plain, say};
     use crate::shared::write::write_outside;
-    use splitbrain_report::failure::FailureFile;
+    use splitbrain_report::files::failure::FailureFile;
     use std::path::Path;
 
     pub fn unpack(path: &Path) -> Result<String, String> {

@@ -5,9 +5,9 @@ use crate::chart::compose::{add_to_legend, series_in_legend, stroke_of, target_l
 use crate::chart::layout::{GAP, LABEL, WIDTH};
 use crate::chart::picture::{LAW, Layer, Look, Panel, Picture, Placement, Ruler};
 use crate::chart::series::look_of;
-use crate::charted::amounts::bare;
-use crate::charted::axis::AxisText;
-use crate::charted::dot::{Plot, Shown};
+use crate::text::experiment::amounts::bare;
+use crate::text::experiment::axis::AxisText;
+use crate::text::experiment::dot::{Plot, Shown};
 use splitbrain_experiment::{Drawn, findings_of_plot, law_at};
 
 /// The share of the room between two positions that their bars take, and the share of its room that one bar fills.

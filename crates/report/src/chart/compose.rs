@@ -3,9 +3,9 @@
 use crate::chart::picture::{CLAIM, Colour, Entry, LAW, Layer, Look, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, logarithmic, percent, short, whole};
 use crate::chart::series::{self, Lines, Series, in_legend, look_of, stairs};
-use crate::charted::axis::AxisText;
-use crate::charted::dot::{Plot, Shown};
-use crate::charted::target::{in_words, target_of};
+use crate::text::experiment::axis::AxisText;
+use crate::text::experiment::dot::{Plot, Shown};
+use crate::text::experiment::target::{in_words, target_of};
 use splitbrain_core::spec::measure::Unit;
 use splitbrain_experiment::{
     Axis, ChartKind, Expectation, Experiment, Finding, LawLine, Target, findings_of_plot, law_at,

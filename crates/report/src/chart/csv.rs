@@ -1,9 +1,9 @@
 //! Writes the numbers of a chart as CSV. The bytes are the same on every platform.
 
-use crate::charted::dot::Plot;
-use crate::charted::population::Population;
-use crate::charted::timeline::{Interval, Period, Timeline};
-use crate::measured::field;
+use crate::files::measured::field;
+use crate::text::experiment::dot::Plot;
+use crate::text::experiment::population::Population;
+use crate::text::experiment::timeline::{Interval, Period, Timeline};
 use splitbrain_experiment::{Drawn, Experiment, law_at};
 
 /// Formats a number with up to nine decimal places. Further places are only rounding errors.

@@ -4,9 +4,9 @@ use crate::chart::compose::around;
 use crate::chart::picture::{Entry, Layer, Look, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, percent, short};
 use crate::chart::series::look_of;
-use crate::charted::amounts::{bare, with_unit};
-use crate::charted::dot::Plot;
-use crate::charted::population::Population;
+use crate::text::experiment::amounts::{bare, with_unit};
+use crate::text::experiment::dot::Plot;
+use crate::text::experiment::population::Population;
 use splitbrain_experiment::ChartKind;
 
 /// The number of bars in a histogram.

@@ -2,10 +2,10 @@
 
 use crate::chart::picture::{Entry, LAW, Look, Picture, Texts};
 use crate::chart::{bars, canvas::Style, compose, csv, distribution, heat, paint, timeline};
-use crate::charted::dot::{Plot, Shown, plots};
-use crate::charted::timeline::Timeline;
-use crate::charted::{Results, caption, target};
-use crate::json::ENGINE;
+use crate::files::json::ENGINE;
+use crate::text::experiment::dot::{Plot, Shown, plots};
+use crate::text::experiment::timeline::Timeline;
+use crate::text::experiment::{Results, caption, target};
 use splitbrain_core::spec::escape;
 use splitbrain_experiment::{ChartKind, Drawn, Expectation, Experiment, Measured, Unit};
 use splitbrain_scenario::Finished;

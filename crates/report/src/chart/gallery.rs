@@ -1,7 +1,7 @@
 //! A web page with many charts. It needs only their files, in the same folder.
 
-use crate::charted::{Results, of_law};
-use crate::junit::escaped;
+use crate::files::junit::escaped;
+use crate::text::experiment::{Results, of_law};
 use splitbrain_experiment::{Expectation, Experiment};
 
 const HEAD: &str = r#"<!doctype html>

@@ -2,9 +2,9 @@
 
 use crate::chart::compose::thinned;
 use crate::chart::picture::{Colour, Entry, Layer, Look, Panel, Picture, Placement, Ruler};
-use crate::charted::amounts::{bare, with_unit};
-use crate::charted::axis::AxisText;
-use crate::charted::dot::{Plot, Shown};
+use crate::text::experiment::amounts::{bare, with_unit};
+use crate::text::experiment::axis::AxisText;
+use crate::text::experiment::dot::{Plot, Shown};
 use splitbrain_experiment::Unit;
 
 /// The colours of the scale, from low to high (viridis). Their lightness rises steadily, so they also work in grey.

@@ -7,9 +7,9 @@ use crate::chart::picture::{
     Colour, Entry, FAINT, LAW, Layer, Look, PALETTE, PLAIN, Panel, Picture, Placement, Ruler, Stroke, Texts,
 };
 use crate::chart::scale::{linear, percent, short, whole};
-use crate::charted::caption::{clusters, deadlines, transport_of};
-use crate::nines::amounts::{chance, downtime, nines};
-use crate::nines::{Layout, csv};
+use crate::text::experiment::caption::{clusters, deadlines, transport_of};
+use crate::text::nines::amounts::{chance, downtime, nines};
+use crate::text::nines::{Layout, csv};
 use splitbrain_core::node::SortedSet;
 use splitbrain_engine::config::Transport;
 use splitbrain_nines::{Durability, Interval};

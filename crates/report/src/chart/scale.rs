@@ -1,7 +1,7 @@
 //! Creates axes with their ticks and labels. Logarithms come from a library that gives the same bits on every platform.
 
 use crate::chart::picture::Ruler;
-pub use crate::charted::amounts::{percent, short};
+pub use crate::text::experiment::amounts::{percent, short};
 
 /// Returns an axis from 0 to a round number that is at least `highest`, with about five ticks.
 pub fn linear(title: String, highest: f64, show: impl Fn(f64) -> String) -> Ruler {

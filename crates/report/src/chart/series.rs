@@ -1,7 +1,7 @@
 //! Draws measured series as lines with marks and confidence intervals.
 
 use crate::chart::picture::{Colour, Entry, Layer, Look, MARKS, Mark, PALETTE, Ruler, Stroke};
-use crate::charted::dot::Dot;
+use crate::text::experiment::dot::Dot;
 
 /// The points of a series: the position on the x axis, and the value if there is one.
 pub type Series = Vec<(f64, Option<Dot>)>;

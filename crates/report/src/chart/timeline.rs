@@ -3,7 +3,7 @@
 use crate::chart::compose::around;
 use crate::chart::picture::{CLAIM, Colour, Entry, LAW, Layer, Look, PALETTE, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, short};
-use crate::charted::timeline::{Interval, Timeline, millis, seconds};
+use crate::text::experiment::timeline::{Interval, Timeline, millis, seconds};
 
 const FAULTS: Colour = PALETTE[1];
 const FAULT_OPACITY: u8 = 16;

@@ -1,7 +1,7 @@
 //! Answers the requests of the page of `play`, for its server and for the worker of the site.
 
 use super::{explanation, heading};
-use crate::scenario;
+use crate::files::scenario;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;

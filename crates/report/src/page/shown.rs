@@ -1,13 +1,13 @@
 //! What the page shows: a run, or a recorded history.
 
-use crate::account::described;
-use crate::causes::story;
-use crate::check::words;
-use crate::run::{command, failure, required};
-use crate::shrunk;
-use crate::steps::Steps;
-use crate::vocabulary::Vocabulary;
-use crate::why::{BUDGET, Explanation, failed_check};
+use crate::explain::account::described;
+use crate::explain::explanation::{BUDGET, Explanation, failed_check};
+use crate::explain::happened_before::story;
+use crate::history::linearizability::words;
+use crate::text::run::{command, failure, required};
+use crate::text::schedule;
+use crate::text::steps::Steps;
+use crate::text::vocabulary::Vocabulary;
 use serde_json::{Map, Value, json};
 use splitbrain_consistency::format::{Format, promised, read};
 use splitbrain_consistency::history::{End, History, Kind, Operation};
@@ -71,7 +71,7 @@ pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, entry: 
         "headline": headline,
         "reasons": reasons,
         "required": entry.and_then(|entry| required(entry, check)),
-        "cluster": shrunk::cluster(&scenario.file, ready.kind().varies_config),
+        "cluster": schedule::cluster(&scenario.file, ready.kind().varies_config),
         "bugs": bugs,
         "repeat": command("run", scenario, seed),
         "last": steps.last_step().and_then(|row| row.lines.last()),

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::names::nearest;
 use splitbrain_experiment::{CRASHES, Experiment, Question, USUAL_SEEDS, second_meaning_at, short_text};
-use splitbrain_report::run::{program, quoted};
+use splitbrain_report::text::run::{program, quoted};
 use splitbrain_scenario::{
     Problem, Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path, value_of_text,
 };

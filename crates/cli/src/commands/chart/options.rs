@@ -4,7 +4,7 @@ use crate::args::ChartArgs;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
 use splitbrain_experiment::{ExperimentFile, text_of_value};
-use splitbrain_report::run::{program, quoted, quoted_path};
+use splitbrain_report::text::run::{program, quoted, quoted_path};
 use splitbrain_scenario::value_of_text;
 
 /// Returns each option that is given and sets a key, with that key and its value.

@@ -4,7 +4,7 @@ use crate::shared::chart_files::write_run;
 use crate::shared::output::Failure;
 use crate::shared::write::{Destination, Format, Kind, claim, write_files};
 use splitbrain_experiment::Experiment;
-use splitbrain_report::measured::field;
+use splitbrain_report::files::measured::field;
 use std::path::Path;
 
 /// One file for each point and seed, and `runs.csv`, whose first columns are those of the chart's CSV. A plot with

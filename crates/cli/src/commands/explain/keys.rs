@@ -182,7 +182,7 @@ pub(super) fn default_of(schema: &Value) -> Option<String> {
     match &schema["default"] {
         Value::Null => None,
         Value::Object(keys) if keys.len() != 1 => None,
-        default => Some(splitbrain_report::scenario::flow(default)),
+        default => Some(splitbrain_report::files::scenario::flow(default)),
     }
 }
 

@@ -8,7 +8,7 @@ use crate::shared::progress::{Progress, deadline};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::places::Exception;
 use splitbrain_core::spec::escape::QUOTE;
-use splitbrain_report::table::count;
+use splitbrain_report::text::table::count;
 use splitbrain_scenario::SeedRange;
 use splitbrain_search::hunt::{FailureKind, Hunt, PlaceCount};
 

@@ -7,7 +7,7 @@ use crate::shared::write::{Format, Kind, claim, write_files};
 use crate::shared::{executables, read};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Digest;
-use splitbrain_report::table::count;
+use splitbrain_report::text::table::count;
 use splitbrain_scenario::{SeedRange, json_of};
 use splitbrain_search::hunt::{Covered, Hunt, LatestHunt};
 use std::path::{Path, PathBuf};

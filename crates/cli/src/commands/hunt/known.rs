@@ -7,7 +7,7 @@ use crate::shared::host::changed_files;
 use crate::shared::open::Opened;
 use crate::shared::output::Failure;
 use splitbrain_registry::Entry;
-use splitbrain_report::failure::FailureFile;
+use splitbrain_report::files::failure::FailureFile;
 use splitbrain_scenario::Scenario;
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Hunt, Standing};
 use splitbrain_search::replay::Rate;

@@ -4,9 +4,9 @@ use splitbrain_core::node::NodeId;
 use splitbrain_core::node::inspection::{Core, Findings, Point};
 use splitbrain_core::spec::escape::{QUOTE, joined};
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_report::run::quoted;
-use splitbrain_report::table::{count, number};
-use splitbrain_report::trace::seconds;
+use splitbrain_report::text::run::quoted;
+use splitbrain_report::text::table::{count, number};
+use splitbrain_report::text::trace::seconds;
 use std::path::Path;
 
 /// The number of frames and of unsynced changes that the report shows. The files have all.

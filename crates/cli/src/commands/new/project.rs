@@ -4,7 +4,7 @@ use crate::shared::catalog::Catalog;
 use crate::shared::output::{Failure, print};
 use crate::shared::write::{Kind, claim, write_new};
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::text::run::{program, quoted_path};
 use std::path::{Path, PathBuf};
 
 const SCENARIO: &str = "scenario.json";

@@ -3,7 +3,7 @@
 use crate::shared::output::{Failure, print};
 use crate::shared::write::{Kind, claim, write_new};
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::run::quoted_path;
+use splitbrain_report::text::run::quoted_path;
 use std::path::{Path, PathBuf};
 
 const LIBRARY: &str = include_str!("../../../templates/lib.rs");

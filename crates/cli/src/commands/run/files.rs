@@ -5,7 +5,7 @@ use crate::shared::output::Failure;
 use crate::shared::write::{Destination, Format, Kind, claim, outside, write_files};
 use serde_json::Value;
 use splitbrain_core::node::NodeId;
-use splitbrain_report::{requests, trace};
+use splitbrain_report::text::{requests, trace};
 use splitbrain_scenario::{Finished, Runnable, Scenario, SeedRange};
 use std::path::{Path, PathBuf};
 

@@ -3,9 +3,9 @@
 use crate::shared::open::load;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_report::account::Account;
-use splitbrain_report::steps::Steps;
-use splitbrain_report::why::{BUDGET, Explanation, SCHEDULE_MAX};
+use splitbrain_report::explain::account::Account;
+use splitbrain_report::explain::explanation::{BUDGET, Explanation, SCHEDULE_MAX};
+use splitbrain_report::text::steps::Steps;
 use splitbrain_scenario::{Finished, Runnable};
 
 /// The maximum number of steps that the search for a remedy may run.

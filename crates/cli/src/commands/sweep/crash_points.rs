@@ -6,7 +6,7 @@ use crate::shared::output::{Failure, print_report};
 use crate::shared::signals::listen;
 use crate::shared::workers::workers;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::crash_points::text;
+use splitbrain_report::text::crash_points::text;
 use splitbrain_scenario::{ScenarioFile, VerdictKind};
 use splitbrain_search::crash_points::{crash_at_each, crash_points};
 

@@ -4,7 +4,7 @@ use super::work::Swept;
 use crate::shared::output::{Failure, say};
 use crate::shared::signals::{IfStuck, if_stuck};
 use crate::shared::write::{Destination, write_files};
-use splitbrain_report::junit;
+use splitbrain_report::files::junit;
 use splitbrain_search::sweep::SweepReport;
 use std::sync::{Arc, Mutex, PoisonError};
 

@@ -3,7 +3,7 @@
 use crate::shared::executables;
 use splitbrain_core::node::Digest;
 use splitbrain_experiment::Identity;
-use splitbrain_report::json::ENGINE;
+use splitbrain_report::files::json::ENGINE;
 use splitbrain_results::jobs::{Job, Nightly};
 use splitbrain_results::{Campaign, Input, Shard, Survey};
 use splitbrain_scenario::{Runnable, Scenario, SeedRange};

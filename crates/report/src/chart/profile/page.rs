@@ -2,9 +2,9 @@
 
 use super::{amount, anchor, dot, points, shown};
 use crate::chart::files::Files;
-use crate::junit::escaped;
-use crate::profiled::{Limit, limits, method, repeat};
-use crate::table::count;
+use crate::files::junit::escaped;
+use crate::text::profiled::{Limit, limits, method, repeat};
+use crate::text::table::count;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use splitbrain_core::node::Nanos;

@@ -2,7 +2,7 @@
 
 use super::forms;
 use serde_json::{Value, json};
-use splitbrain_report::scenario::inline;
+use splitbrain_report::files::scenario::inline;
 
 /// Returns a short value from the built-in files, or else the default, or else any value that the schema allows.
 pub(super) fn of(schema: &Value, written: &[&Value], definitions: &Value) -> String {

@@ -1,0 +1,74 @@
+//! What the machines add to the report of a failed run: the stack of a crash, and what the disks have lost.
+
+use crate::explain::power_failures::PowerFailures;
+use serde_json::{Value, json};
+use splitbrain_core::node::external::LogKind;
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::trace::{Line, TraceEvent};
+use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
+use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_search::shrink::Reason;
+
+/// It is empty unless the nodes run programs.
+#[derive(Default)]
+pub struct Examined {
+    pub(crate) disks: PowerFailures,
+    crash: Option<Crash>,
+}
+
+/// The latest process that a signal has killed.
+struct Crash {
+    time: Nanos,
+    node: NodeId,
+    what: String,
+    frames: Vec<String>,
+}
+
+impl Examined {
+    /// Examines the run of a seed. `finished` saves repeating it, if it has a recording.
+    pub fn of(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: Option<&Finished>) -> Self {
+        let expect = &ready.scenario().file.expect;
+        let fails = |run: &Finished| Reason::of(&run.summary, expect).is_some();
+        let is_undecided = |run: &Finished| matches!(run.summary.ending, Ending::Undecided(_));
+        let has_passed = || finished.is_some_and(|run| !fails(run) && !is_undecided(run));
+        if !ready.kind().needs_programs || interrupt::is_set() || has_passed() {
+            return Self::default();
+        }
+
+        let repeated = finished.is_none_or(|run| run.recording.is_none()).then(|| ready.run(seed, true));
+        let run = repeated.as_ref().or(finished).expect("it is repeated if it is not given");
+        Examined {
+            disks: if fails(run) { PowerFailures::of(entry, ready, seed, run) } else { PowerFailures::default() },
+            crash: run.recording.as_ref().and_then(|recording| Crash::latest(&recording.lines)),
+        }
+    }
+
+    pub(crate) fn stack(&self) -> Vec<String> {
+        let Some(Crash { time, node, what, frames }) = &self.crash else { return Vec::new() };
+        let frames = frames.iter().map(|frame| format!("  {frame}"));
+        [format!("{node}, at {}: {what}", time.rounded())].into_iter().chain(frames).collect()
+    }
+
+    pub(crate) fn add_to(&self, report: &mut Value) {
+        self.disks.add_to(report);
+        if let Some(Crash { time, node, what, frames }) = &self.crash {
+            report["stack"] = json!({ "time_ns": time.0, "node": node, "text": what, "frames": frames });
+        }
+    }
+}
+
+impl Crash {
+    fn latest(lines: &[Line]) -> Option<Crash> {
+        let text = |line: &Line, kind: LogKind| match &line.what {
+            TraceEvent::Logged { line } if line.kind == kind => Some(line.text.clone()),
+            _ => None,
+        };
+        let (place, what) =
+            lines.iter().enumerate().rev().find_map(|(place, line)| Some((place, text(line, LogKind::Crash)?)))?;
+
+        let frames = lines[place + 1..].iter().map_while(|line| text(line, LogKind::Frame)).collect();
+        Some(Crash { time: lines[place].time, node: lines[place].node?, what, frames })
+    }
+}

@@ -1,0 +1,8 @@
+//! Formats that programs read: JSON, CSV, JUnit, scenarios, failure files, and traces for other viewers.
+
+pub mod export;
+pub mod failure;
+pub mod json;
+pub mod junit;
+pub mod measured;
+pub mod scenario;
