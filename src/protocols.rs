@@ -1,8 +1,7 @@
 //! The built-in protocols, one module each.
 
 pub use splitbrain_commit::{replicated_commit, sharded_log, three_phase_commit, two_phase_commit};
-pub use splitbrain_consensus::paxos;
-pub use splitbrain_consensus::v1::{multi_paxos, raft};
+pub use splitbrain_consensus::{multi_paxos, paxos, raft};
 pub use splitbrain_echo::echo;
 pub use splitbrain_files::{file_system, map_reduce};
 pub use splitbrain_locks::{compare_and_swap_lock, lock_service, redis_lock, redlock};

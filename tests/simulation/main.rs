@@ -29,7 +29,6 @@ mod plans;
 mod read_back;
 mod regressions;
 mod released;
-mod released_protocols;
 mod replay;
 mod scenarios;
 mod silent;

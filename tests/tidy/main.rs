@@ -4,7 +4,6 @@ mod dependencies;
 mod documents;
 mod folders;
 mod output;
-mod released;
 mod stages;
 
 use splitbrain::registry::built_in;

@@ -139,10 +139,6 @@ impl PendingReads {
     }
 }
 
-#[deprecated = "use `PendingReads`"]
-#[doc(hidden)]
-pub type Readings = PendingReads;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,7 +1,6 @@
 //! Protocols by name. After this point, the rest of the program handles them without knowing their types.
 
 mod designs;
-mod released;
 mod source;
 
 pub use designs::{ReadScript, defined_entry, interpreter, scenario_text};

@@ -81,7 +81,7 @@ impl<W: Wrapping> Sharded<W> {
     /// Runs a step of this server's part in `group`. Its requests come from clients, so its answers go back to them.
     fn in_group(&mut self, group: Scope, cx: &mut Context<Self>, step: impl FnOnce(&mut Raft, &mut Context<Raft>)) {
         let part = &mut self.groups[group as usize];
-        let ((), answers) = cx.lend(group, |cx| step(part, cx));
+        let ((), answers) = cx.lend(group, &mut Default::default(), |cx| step(part, cx));
         for (request, outcome) in answers {
             cx.reply(
                 request,
@@ -106,7 +106,7 @@ impl<W: Wrapping> Node for Sharded<W> {
     type View = String;
 
     fn start(cx: &mut Context<Self>) -> Self {
-        let groups = std::array::from_fn(|group| cx.lend(group as Scope, Raft::start).0);
+        let groups = std::array::from_fn(|group| cx.lend(group as Scope, &mut Default::default(), Raft::start).0);
         Sharded { groups, wrapping: PhantomData }
     }
     fn on_message(&mut self, from: NodeId, Of { group, inner }: Self::Message, cx: &mut Context<Self>) {

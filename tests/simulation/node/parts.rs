@@ -257,10 +257,10 @@ impl Bench {
 fn the_hosts_records_fold_to_the_parts_storage() {
     let (disk, choices, effects) = (Disk::default(), Choices::scripted([]), Vec::new());
     let mut bench = Bench { disk, choices, effects, config: Config::default() };
-    let mut parts = bench.step(|cx| [0, 1].map(|group| cx.lend(group, Raft::start).0));
+    let mut parts = bench.step(|cx| [0, 1].map(|group| cx.lend(group, &mut Default::default(), Raft::start).0));
     for group in [1, 0, 1] {
         let part = &mut parts[group as usize];
-        bench.step(|cx| cx.lend(group, |cx| part.on_timer(Timer::Election, cx)));
+        bench.step(|cx| cx.lend(group, &mut Default::default(), |cx| part.on_timer(Timer::Election, cx)));
     }
     assert_eq!(bench.disk.groups.each_ref().map(|disk| disk.term.0), [1, 2]);
     let mut folded = Disk::default();
@@ -281,7 +281,7 @@ fn what_a_part_asks_for_comes_out_wrapped_and_in_order() {
     let mut bench = Bench { disk, choices, effects, config: Config::default() };
     let request = |sequence| RequestId { client: ClientId::new(0), sequence };
     let (chosen, answers) = bench.step(|cx| {
-        cx.lend::<Raft, _>(1, |cx| {
+        cx.lend::<Raft, _>(1, &mut Default::default(), |cx| {
             cx.write_lazy(Change::Term(Term(3)));
             cx.reply(request(1), Answer::Done(Reply::Written));
             cx.send(NodeId::new(2), Message::Vote { term: cx.stable().term, granted: false });

@@ -61,11 +61,6 @@ convert_view!(Entry = inner::Entry {
 /// Panics if the check that must find a planted bug does not exist.
 #[track_caller]
 pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry {
-    if const { N::INNER.is_some() } {
-        let mut entry = inner_entry::<N>(name);
-        entry.explore = None;
-        return Entry::from_inner(entry);
-    }
     Entry::from_inner(inner::entry::<N>(name))
 }
 
@@ -76,11 +71,7 @@ pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry {
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry {
-    Entry::from_inner(if const { N::INNER.is_some() } {
-        inner_entry::<N>(name)
-    } else {
-        inner::explorable_entry::<N>(name)
-    })
+    Entry::from_inner(inner::explorable_entry::<N>(name))
 }
 
 /// Creates the entry of a protocol whose nodes cannot be cloned, such as those that contain a library. The exhaustive
@@ -91,18 +82,7 @@ pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'st
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry {
-    Entry::from_inner(if const { N::INNER.is_some() } {
-        inner_entry::<N>(name)
-    } else {
-        inner::replayed_entry::<N>(name)
-    })
-}
-
-/// Returns the entry of the protocol that runs the scenarios of `N`. Callers ask for `N::INNER` in a constant, so that
-/// no engine is compiled for `N` itself.
-pub(super) fn inner_entry<N: Protocol>(name: &'static str) -> inner::Entry {
-    let protocol = N::INNER.expect("it has an inner protocol");
-    *(protocol.entry)(name).downcast().expect("an inner protocol has an entry")
+    Entry::from_inner(inner::replayed_entry::<N>(name))
 }
 
 /// Creates the entry of a cluster of actors. With it, `main` gives the actor every command, and

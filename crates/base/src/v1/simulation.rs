@@ -4,7 +4,6 @@ use super::availability::Availability;
 use super::convert::Released;
 use super::finished::{Finished, Parting, Twice};
 use super::recording::Recording;
-use super::registry::inner_entry;
 use super::runnable::{Replay, Runnable, Seeded, runnable_by_inner, seeded_by_inner};
 use super::scenario::Scenario;
 use splitbrain_core::node::{Harness, Nanos, Node, Protocol};
@@ -16,7 +15,6 @@ use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::{
     self as inner, AnyRun, Prepared, ProtocolType, RunOptions, Runnable as _, ScenarioError, Seeded as _, Verdict,
 };
-use std::any::Any;
 use std::fmt;
 use std::marker::PhantomData;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -27,8 +25,6 @@ use std::sync::OnceLock;
 pub struct Simulation<N: Node<Family: FamilySpec>> {
     inner: Box<Prepared>,
     scenario: OnceLock<Scenario>,
-    /// The released part of the configuration, if an inner protocol runs the scenario.
-    config: OnceLock<Box<dyn Any + Send + Sync>>,
     seed: u64,
     record: bool,
     nodes: PhantomData<fn() -> N>,
@@ -88,18 +84,14 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// # Errors
     /// If the scenario contains an error.
     pub fn of(scenario: Scenario) -> Result<Self, ScenarioError> {
-        let inner = if const { N::INNER.is_some() } {
-            Prepared::of(inner_entry::<N>("").protocol(), scenario.to_inner())?
-        } else {
-            Prepared::of(ProtocolType::of::<N>(), scenario.to_inner())?
-        };
+        let inner = Prepared::of(ProtocolType::of::<N>(), scenario.to_inner())?;
         let seed = inner.scenario().file.seeds_to_run().first;
         Ok(Self::of_prepared(inner, seed, false))
     }
 
     fn of_prepared(inner: Prepared, seed: u64, record: bool) -> Self {
-        let (scenario, config) = Default::default();
-        Simulation { inner: Box::new(inner), scenario, config, seed, record, nodes: PhantomData }
+        let scenario = Default::default();
+        Simulation { inner: Box::new(inner), scenario, seed, record, nodes: PhantomData }
     }
 
     /// Sets the seed. The default is the scenario's `seed`, otherwise the first of its `seeds`, otherwise 0.
@@ -116,9 +108,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 
     /// Returns the configuration, including all defaults.
     pub fn config(&self) -> &N::Config {
-        let Some(protocol) = N::INNER else { return self.inner.config_of::<N>() };
-        let config = self.config.get_or_init(|| Box::new((protocol.released_config)(self.inner.config_as_json())));
-        config.downcast_ref().expect("the configuration of this protocol")
+        self.inner.config_of::<N>()
     }
 
     /// Replaces the configuration. It is checked like that of the file, and the faults of the plan are scaled to it.
@@ -126,13 +116,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// # Errors
     /// If the configuration is invalid, or if the rest of the scenario does not fit it.
     pub fn with_config(self, config: N::Config) -> Result<Self, ScenarioError> {
-        let inner = if const { N::INNER.is_some() } {
-            let protocol = N::INNER.expect("it has an inner protocol");
-            let config = (protocol.replace_config)(self.inner.config_as_json(), &config);
-            self.inner.with_config_as_json(&config)?
-        } else {
-            self.inner.with_config_of::<N>(config)?
-        };
+        let inner = self.inner.with_config_of::<N>(config)?;
         Ok(Self::of_prepared(inner, self.seed, self.record))
     }
 

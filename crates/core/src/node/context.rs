@@ -71,8 +71,6 @@ pub struct Context<'a, N: Node> {
     pub(super) surroundings: Option<&'a Surroundings>,
     /// The node of the cluster that a part knows as its first one.
     pub(super) first_node: NodeId,
-    /// Whether a released node passes the effects on. Its types lack the later kinds of messages.
-    pub(super) is_released: bool,
 }
 
 impl<'a, N: Node> Context<'a, N> {
@@ -87,7 +85,7 @@ impl<'a, N: Node> Context<'a, N> {
     #[inline(always)]
     pub fn of_revision(revision: Revision, env: StepEnv<'a, N>) -> Self {
         let first_node = NodeId::new(0);
-        Context { env, written: 0, sent: false, revision, surroundings: None, first_node, is_released: false }
+        Context { env, written: 0, sent: false, revision, surroundings: None, first_node }
     }
 
     /// Adds what the machine of an external program needs.

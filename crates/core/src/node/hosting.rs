@@ -1,7 +1,7 @@
 //! Lets the crate of a part describe how a whole class of nodes hosts it, as Raft does for all nodes with logs.
 //!
 //! The orphan rule forbids that crate to implement [`Hosts`] for nodes that it does not know. It implements [`Hosting`]
-//! for a marker type instead, and [`HostedBy`] for its part.
+//! for a marker type instead.
 
 use crate::node::{Fact, Hosts, Node, NodeId, Record};
 
@@ -18,49 +18,6 @@ pub trait Hosting<N: Node, P: Node> {
     fn timer(key: Self::Key, timer: P::Timer) -> N::Timer;
     fn record(key: Self::Key, record: Record<P>) -> Record<N>;
     fn fact(key: Self::Key, fact: Fact<P>) -> Option<Fact<N>>;
-}
-
-/// A part that knows how `N` hosts it.
-#[doc(hidden)]
-pub trait HostedBy<N: Node>: Node {
-    type Hosting: Hosting<N, Self>;
-}
-
-#[diagnostic::do_not_recommend]
-impl<N: Node, P: HostedBy<N>> Hosts<P> for N {
-    type Key = <P::Hosting as Hosting<N, P>>::Key;
-
-    fn part_config(key: Self::Key, config: &N::Config) -> &P::Config {
-        P::Hosting::part_config(key, config)
-    }
-
-    fn part_nodes(key: Self::Key, config: &N::Config, nodes: u32) -> u32 {
-        P::Hosting::part_nodes(key, config, nodes)
-    }
-
-    fn first_node(key: Self::Key, config: &N::Config, nodes: u32) -> NodeId {
-        P::Hosting::first_node(key, config, nodes)
-    }
-
-    fn part_stable(key: Self::Key, stable: &mut N::Stable) -> &mut P::Stable {
-        P::Hosting::part_stable(key, stable)
-    }
-
-    fn message(key: Self::Key, message: P::Message, stable: &N::Stable) -> N::Message {
-        P::Hosting::message(key, message, stable)
-    }
-
-    fn timer(key: Self::Key, timer: P::Timer) -> N::Timer {
-        P::Hosting::timer(key, timer)
-    }
-
-    fn record(key: Self::Key, record: Record<P>) -> Record<N> {
-        P::Hosting::record(key, record)
-    }
-
-    fn fact(key: Self::Key, fact: Fact<P>) -> Option<Fact<N>> {
-        P::Hosting::fact(key, fact)
-    }
 }
 
 /// The marker for hosts that implement [`Hosts`].

@@ -50,7 +50,6 @@ pub mod places;
 mod planted;
 mod protocol;
 mod random;
-mod released;
 mod replayed;
 mod revision;
 mod rng;
@@ -75,7 +74,7 @@ pub use feature::Feature;
 pub use foreign::{Foreign, Wrapped};
 pub use harness::Harness;
 #[doc(hidden)]
-pub use hosting::{HostedBy, Hosting};
+pub use hosting::Hosting;
 #[doc(hidden)]
 pub use id::parse_numbered;
 pub use id::{
@@ -83,14 +82,13 @@ pub use id::{
 };
 pub use leaders::Leaders;
 pub use membership::MemberKeys;
-pub use part::{Answers, Hosts};
+pub use part::{Answers, EffectBuffer, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 #[doc(hidden)]
 pub mod sign;
 pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 #[doc(hidden)]
-pub use released::{Conversions, InnerProtocol};
 pub use replayed::{Replayed, Seen};
 #[doc(hidden)]
 pub use revision::{FormerBehaviour, Revision};

@@ -6,9 +6,46 @@
 
 use crate::node::hosting::{Direct, Hosting};
 use crate::node::{Context, Effect, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, StepEnv};
+use std::fmt;
+use std::hash::{Hash, Hasher};
 
 /// The replies of a part in one step, in order. The host passes them on or acts on them.
 pub type Answers<P> = Vec<(RequestId, Outcome<Reply<P>>)>;
+
+/// The list that collects the effects of a part. The host keeps it with the part, so that a step allocates no memory.
+///
+/// It is empty between steps, and so it counts in no comparison.
+pub struct EffectBuffer<P: Node>(Vec<Effect<P>>);
+
+impl<P: Node> Default for EffectBuffer<P> {
+    fn default() -> Self {
+        EffectBuffer(Vec::new())
+    }
+}
+
+impl<P: Node> Clone for EffectBuffer<P> {
+    fn clone(&self) -> Self {
+        EffectBuffer::default()
+    }
+}
+
+impl<P: Node> PartialEq for EffectBuffer<P> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl<P: Node> Eq for EffectBuffer<P> {}
+
+impl<P: Node> Hash for EffectBuffer<P> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl<P: Node> fmt::Debug for EffectBuffer<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("EffectBuffer")
+    }
+}
 
 /// Describes how a node contains parts of type `P`, which are distinguished by a key.
 ///
@@ -49,11 +86,16 @@ impl<N: Node> Context<'_, N> {
     ///
     /// Everything the part asks for is wrapped and becomes an effect of this node, in the same order. Returns the
     /// result of `step` and the replies of the part. What the host does with them comes after the effects of the part.
-    pub fn lend<P: Node, T>(&mut self, key: N::Key, step: impl FnOnce(&mut Context<P>) -> T) -> (T, Answers<P>)
+    pub fn lend<P: Node, T>(
+        &mut self,
+        key: N::Key,
+        buffer: &mut EffectBuffer<P>,
+        step: impl FnOnce(&mut Context<P>) -> T,
+    ) -> (T, Answers<P>)
     where
         N: Hosts<P>,
     {
-        self.lend_through::<Direct, P, T>(key, step)
+        self.lend_through::<Direct, P, T>(key, buffer, step)
     }
 
     /// Runs a handler of a part that `H` describes. See [`Context::lend`] for its effects and replies.
@@ -61,11 +103,12 @@ impl<N: Node> Context<'_, N> {
     pub fn lend_through<H: Hosting<N, P>, P: Node, T>(
         &mut self,
         key: H::Key,
+        EffectBuffer(effects): &mut EffectBuffer<P>,
         step: impl FnOnce(&mut Context<P>) -> T,
     ) -> (T, Answers<P>) {
         let (revision, surroundings, first_of_host) = (self.revision(), self.surroundings, self.first_node);
         let env = self.env();
-        let (mut effects, first) = (Vec::new(), H::first_node(key, env.config, env.nodes));
+        let first = H::first_node(key, env.config, env.nodes);
         let part = StepEnv {
             id: env.id.counted_from(first, env.nodes),
             nodes: H::part_nodes(key, env.config, env.nodes),
@@ -74,7 +117,7 @@ impl<N: Node> Context<'_, N> {
             config: H::part_config(key, env.config),
             stable: H::part_stable(key, env.stable),
             choices: env.choices,
-            effects: &mut effects,
+            effects,
             note_choices: env.note_choices,
             disk_is_full: env.disk_is_full,
             shadow: None,
@@ -124,11 +167,11 @@ impl<N: Node> Context<'_, N> {
         &mut self,
         key: H::Key,
         first: NodeId,
-        effects: Vec<Effect<P>>,
+        effects: &mut Vec<Effect<P>>,
     ) -> Answers<P> {
         let env = self.env();
         let mut answers = Vec::new();
-        for effect in effects {
+        for effect in effects.drain(..) {
             match effect {
                 // The data of the part is inside the host's, so it has changed already.
                 Effect::Write { record, barrier } => {

@@ -115,17 +115,6 @@ impl<B> Bugs<B> {
     }
 }
 
-impl<B> Bugs<B> {
-    /// Adds the counts of a converted copy, which has the same bugs in the same order.
-    #[doc(hidden)]
-    #[inline]
-    pub fn add_counts<C>(&self, copy: &Bugs<C>) {
-        for ((_, acted), (_, more)) in self.planted.iter().zip(&copy.planted) {
-            acted.fetch_add(more.load(Ordering::Relaxed), Ordering::Relaxed);
-        }
-    }
-}
-
 impl<B: Serialize> Bugs<B> {
     /// Returns the name of each planted bug and how often it has acted, for
     /// [`Protocol::bugs`](crate::node::Protocol::bugs).

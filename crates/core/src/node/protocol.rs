@@ -1,8 +1,7 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
 use crate::node::{
-    BugCount, Feature, FormerBehaviour, Harness, InnerProtocol, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug,
-    deprecated,
+    BugCount, Feature, FormerBehaviour, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -171,10 +170,6 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// The behaviours that stored schedules may need, with the latest one first.
     #[doc(hidden)]
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[];
-
-    /// The protocol that runs scenarios instead, if this one only keeps its released types.
-    #[doc(hidden)]
-    const INNER: Option<InnerProtocol<Self::Config>> = None;
 
     /// Whether the nodes place keys with the salt of their context, so that each seed has its own placement.
     #[doc(hidden)]

@@ -1,6 +1,5 @@
 //! Two-phase, three-phase and replicated commit, and transactions across shards.
 
-mod deprecated;
 pub mod families;
 pub mod parts;
 pub mod replicated_commit;

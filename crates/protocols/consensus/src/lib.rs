@@ -1,12 +1,11 @@
 //! Paxos, Multi-Paxos and Raft.
 
-mod deprecated;
 mod features;
-mod multi_paxos;
+pub mod hosted;
+pub mod multi_paxos;
 pub mod paxos;
-mod raft;
+pub mod raft;
 mod sources;
-pub mod v1;
 
 pub use sources::SOURCES;
 use splitbrain_registry::{Entry, explorable_entry};
@@ -20,5 +19,4 @@ pub fn entries() -> Vec<Entry> {
     ]
 }
 
-#[doc(hidden)]
 pub use {multi_paxos::message::message_kinds as kinds_of_multi_paxos, raft::message::message_kinds as kinds_of_raft};

@@ -1,6 +1,5 @@
 //! Consistent hashing, a replicated hash table and a load balancer.
 
-mod deprecated;
 pub mod families;
 pub mod hash_ring;
 pub mod hash_table;

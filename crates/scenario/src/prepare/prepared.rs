@@ -145,19 +145,6 @@ impl Prepared {
         self.with_config(Box::new(ConfigOf::<N>(config)))
     }
 
-    /// Returns the configuration of a built-in protocol, with all defaults.
-    pub fn config_as_json(&self) -> serde_json::Value {
-        self.config.to_json().expect("a configuration is plain data")
-    }
-
-    /// Replaces that, and checks it like that of the file.
-    pub fn with_config_as_json(self, config: &serde_json::Value) -> Result<Self, ScenarioError> {
-        match self.protocol.read_config(config) {
-            Ok(config) => self.with_config(config),
-            Err(error) => Err(self.scenario.error(vec![Problem::at("config", error.to_string())])),
-        }
-    }
-
     /// Replaces the configuration, and checks the scenario again.
     fn with_config(self, config: Box<dyn Configured>) -> Result<Self, ScenarioError> {
         let (protocol, mut scenario) = (self.protocol, self.declared);

@@ -2,7 +2,7 @@
 
 use crate::replicated_commit::ballots::DOUBLINGS;
 use crate::replicated_commit::{Config, Via};
-use splitbrain_consensus::v1::raft::Raft;
+use splitbrain_consensus::raft::Raft;
 use splitbrain_core::node::{Delays, Nanos, Protocol};
 use splitbrain_parts::quorum::majority;
 

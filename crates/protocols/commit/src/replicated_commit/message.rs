@@ -3,7 +3,7 @@
 use crate::parts::participant::Refusal;
 use crate::parts::resource::Work;
 use crate::replicated_commit::via_raft::{Command, Group};
-use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::atomic_commit::{Decision, Site, Step, Txn, Value};

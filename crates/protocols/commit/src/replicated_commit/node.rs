@@ -136,8 +136,6 @@ impl Node for ReplicatedCommit {
             | Message::Inquire { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 /// Checks a site's own vote in ballot 0 against what it has prepared or aborted.
@@ -377,8 +375,6 @@ impl Protocol for ReplicatedCommit {
         let round = delays.message_max * 12 + delays.sync_max * 12;
         Some((round + delays.refusal_max) * delays.clients_ahead())
     }
-
-    splitbrain_core::former_names!(Protocol);
 
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         super::message::message_kinds()

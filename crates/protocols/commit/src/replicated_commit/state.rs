@@ -8,7 +8,7 @@ use crate::replicated_commit::via_raft::{Group, GroupChange, Groups, Member};
 use crate::replicated_commit::{Bug, Vote};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Nanos, NodeId, RequestId, SortedMap, Span, Stable};
 use splitbrain_families::atomic_commit::{Decision, Op, Site, Txn};
 use splitbrain_families::consensus::Ballot;

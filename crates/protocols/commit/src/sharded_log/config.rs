@@ -6,8 +6,9 @@ use crate::families::sharded_store::{Assignment, Group, Placement, Shard};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::v1::multi_paxos::{self, MultiPaxos};
-use splitbrain_consensus::v1::raft::{self, Raft};
+use splitbrain_consensus::hosted;
+use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, PlantedBug, Protocol, Revision, Span,
     schema_of,
@@ -196,7 +197,7 @@ impl Protocol for ShardedLog {
         }
         MultiPaxos::check_config(paxos, config.replicas)
             .map_err(|(key, why)| ("multi_paxos", format!("`{key}`: {why}")))?;
-        raft::check_with_snapshots(&config.raft, config.replicas)
+        hosted::check_with_snapshots(&config.raft, config.replicas)
     }
 
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
@@ -228,7 +229,7 @@ impl Protocol for ShardedLog {
     fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
         let of_paxos = MultiPaxos::deadlines(&config.multi_paxos, config.replicas).into_iter();
         match config.via {
-            Via::Raft => raft::hosted_deadlines(&config.raft),
+            Via::Raft => hosted::deadlines(&config.raft),
             Via::MultiPaxos => {
                 of_paxos.map(|deadline| Deadline { key: "multi_paxos.election_timeout", ..deadline }).collect()
             }

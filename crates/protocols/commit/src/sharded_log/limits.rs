@@ -1,8 +1,8 @@
 //! How long requests and recovery may take, derived from the timers and from the rounds of messages.
 
 use super::{Config, ShardedLog, Via};
-use splitbrain_consensus::v1::multi_paxos::MultiPaxos;
-use splitbrain_consensus::v1::raft::Raft;
+use splitbrain_consensus::multi_paxos::MultiPaxos;
+use splitbrain_consensus::raft::Raft;
 use splitbrain_core::node::{Delays, Nanos, Protocol};
 use splitbrain_parts::quorum::majority;
 

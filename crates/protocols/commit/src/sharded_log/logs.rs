@@ -3,8 +3,9 @@
 use super::message::{Command, In, Message};
 use super::{Config, ShardedLog};
 use crate::families::sharded_store::{CommandId, Group, ShardFact};
-use splitbrain_consensus::v1::multi_paxos::{self, MultiPaxos};
-use splitbrain_consensus::v1::raft::{self, Consensus, HostsLog, Log, LogChange, LogMessage, Raft, Replica};
+use splitbrain_consensus::hosted::{Consensus, HostsLog, Log, LogChange, LogMessage, Replica};
+use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{NodeId, Record, SortedMap, Stable, debug_is_inner};
 use splitbrain_families::replicated_log::{self, LogFact};
 

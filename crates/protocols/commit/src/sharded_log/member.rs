@@ -5,7 +5,7 @@ use super::message::{Command, Direct, In, Message, Output, State};
 use super::shards::Phase;
 use super::{Bug, ShardedLog, Via};
 use crate::families::sharded_store::Group;
-use splitbrain_consensus::v1::raft::{Next, Replica};
+use splitbrain_consensus::hosted::{Next, Replica};
 use splitbrain_core::node::{Context, Revision};
 
 #[derive(Clone, Debug)]

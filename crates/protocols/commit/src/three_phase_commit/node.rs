@@ -145,8 +145,6 @@ impl Node for ThreePhaseCommit {
             Message::Nominate { .. } | Message::StateRequest { .. } | Message::Inquire { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 impl Protocol for ThreePhaseCommit {
@@ -291,8 +289,6 @@ impl Protocol for ThreePhaseCommit {
         let round = delays.message_max * 8 + delays.sync_max * 8;
         Some((round + delays.refusal_max) * delays.clients_ahead())
     }
-
-    splitbrain_core::former_names!(Protocol);
 
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         super::message::message_kinds()

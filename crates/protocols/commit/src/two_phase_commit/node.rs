@@ -135,8 +135,6 @@ impl Node for TwoPhaseCommit {
             | Message::Inquire { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 impl TwoPhaseCommit {

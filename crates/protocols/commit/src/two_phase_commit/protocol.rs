@@ -103,8 +103,6 @@ impl Protocol for TwoPhaseCommit {
         Some((round + delays.refusal_max) * delays.clients_ahead())
     }
 
-    splitbrain_core::former_names!(Protocol);
-
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         super::message::message_kinds()
     }

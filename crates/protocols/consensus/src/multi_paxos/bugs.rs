@@ -1,6 +1,4 @@
 //! Planted bugs: mistakes that implementers have made or could make. Each is one mark `planted!` in the protocol.
-//!
-//! A new bug comes last, because the released enum has the first ones.
 
 use splitbrain_core::node::planted_bugs;
 

@@ -6,6 +6,10 @@ use splitbrain_core::node::Context;
 use splitbrain_families::replicated_log::Term;
 
 impl MultiPaxos {
+    pub(super) fn is_leader(&self) -> bool {
+        matches!(self.role, Role::Leader { .. })
+    }
+
     pub(super) fn leads_changing_members(&self) -> bool {
         self.is_leader() && self.members.is_some()
     }

@@ -138,8 +138,6 @@ impl Node for Paxos {
             | Message::CatchUp { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 impl Paxos {

@@ -117,8 +117,6 @@ impl Protocol for Paxos {
         config.attempt(delays).map(|attempt| attempt * 2)
     }
 
-    splitbrain_core::former_names!(Protocol);
-
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         super::message::message_kinds()
     }

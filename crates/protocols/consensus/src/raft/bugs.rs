@@ -1,7 +1,5 @@
 //! Planted bugs: mistakes that implementers have made or could make. Each is one mark `planted!` in the protocol.
 //!
-//! A new bug comes last, because the released enum has the first ones.
-//!
 //! `caught_by` names the check that must fail first: an invariant or, for bugs that only prevent progress, an
 //! expectation of the scenario (`stalls`, `leader-within`, …).
 

@@ -21,9 +21,6 @@ impl Raft {
             self.send_bare_heartbeats(cx);
         } else {
             self.replicate_to_all(cx);
-            if Self::pipelines(cx) {
-                self.repeat_last_round(cx);
-            }
         }
 
         // The messages that confirm the leadership for reads may be lost too.
@@ -33,7 +30,7 @@ impl Raft {
 
     /// A follower must hear from its leader even if its pipeline is stuck, so heartbeats are messages of their own.
     pub(super) fn has_bare_heartbeats(cx: &Context<Self>) -> bool {
-        let has_bare_heartbeats = Self::pipelines(cx) && cx.has_later_messages();
+        let has_bare_heartbeats = Self::pipelines(cx);
         formerly!(cx, Revision::Sixth => let has_bare_heartbeats = false);
         has_bare_heartbeats
     }

@@ -57,12 +57,6 @@ impl Raft {
         self.end_round_if_confirmed(cx);
     }
 
-    /// Repeats the last round in place of `Heartbeat`, which the released messages lack.
-    pub(super) fn repeat_last_round(&mut self, cx: &mut Context<Self>) {
-        let Role::Leader { extras, .. } = &self.role else { return };
-        self.send_to_voters(Message::Confirm { term: cx.stable().term, round: extras.readings.round() }, cx);
-    }
-
     /// Runs at every heartbeat: repeats the round for nodes that have not answered, or renews the lease.
     pub(super) fn repeat_round(&mut self, cx: &mut Context<Self>) {
         self.count_round_again(cx);

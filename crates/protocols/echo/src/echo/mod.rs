@@ -195,8 +195,6 @@ impl Node for Echo {
             Message::Heard { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 impl Echo {
@@ -281,8 +279,6 @@ impl Protocol for Echo {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         Some(config.repeat + (delays.message_max + delays.sync_max) * 8)
     }
-
-    splitbrain_core::former_names!(Protocol);
 
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         message_kinds()

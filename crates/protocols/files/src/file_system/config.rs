@@ -4,7 +4,8 @@ use super::{Bug, FileSystem, bugs, limits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::v1::raft::{self, Raft};
+use splitbrain_consensus::hosted;
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Chance, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId,
     NodeRole, PlantedBug, Protocol, Revision, schema_of,
@@ -175,7 +176,7 @@ impl Protocol for FileSystem {
         check_count("files", config.files, 0..=100_000, "every checkpoint lists them")?;
         check_count("clones", config.clones, 1..=100_000, "lost replicas must be replaced")?;
         check_times(&[("lease", config.lease), ("heartbeat", config.heartbeat)])?;
-        raft::check_with_snapshots(&config.raft, config.masters)
+        hosted::check_with_snapshots(&config.raft, config.masters)
     }
 
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
@@ -213,7 +214,7 @@ impl Protocol for FileSystem {
             Deadline::of("heartbeat", config.heartbeat, 2, 2),
             Deadline::of("lease", config.lease, config.copies + 8, 8),
         ];
-        own.into_iter().chain(raft::hosted_deadlines(&config.raft)).collect()
+        own.into_iter().chain(hosted::deadlines(&config.raft)).collect()
     }
 
     fn config_schema() -> Option<serde_json::Value> {

@@ -2,7 +2,7 @@
 
 use super::Config;
 use super::config::PATIENCE;
-use splitbrain_consensus::v1::raft::Raft;
+use splitbrain_consensus::raft::Raft;
 use splitbrain_core::node::{Delays, Nanos, Protocol};
 
 /// The attempts of a client whose timeout may expire before a mutation with a new lease can end. It must wait for an

@@ -8,7 +8,7 @@ use super::metadata::{Command, Metadata};
 use super::node::Cx;
 use super::versions::{Goal, Lease, Renewal};
 use crate::families::chunked_files::{Chunk, FileFact, Op, Reply};
-use splitbrain_consensus::v1::raft::{Next, Replica};
+use splitbrain_consensus::hosted::{Next, Replica};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, Revision, SortedMap};
 use splitbrain_parts::session::Standing;
 use splitbrain_parts::waiting::Waiting;

@@ -2,7 +2,7 @@
 
 use super::metadata::{Command, Metadata};
 use crate::families::chunked_files::{Block, Chunk, Op, Path, Reply};
-use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, debug_is_inner};
 use std::sync::Arc;

@@ -7,7 +7,8 @@ use super::message::{Message, ToMaster, ToServer, Versioned};
 use super::metadata::Command;
 use super::server::{Replica, Server};
 use crate::families::chunked_files::{Block, Chunk, ChunkedFiles, FileFact, Op};
-use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_consensus::hosted::{HostsLog, Log, LogChange, LogMessage};
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     Context, Nanos, Node, NodeId, NotDurable, RequestId, Requires, SortedMap, Span, Stable, debug_is_inner,
 };

@@ -8,7 +8,7 @@ use crate::families::batch_jobs::{BatchJobs, JobFact, Program};
 use crate::families::chunked_files::{FileFact, Op, Reply};
 use crate::file_system::{self, FileSystem};
 use splitbrain_core::node::{
-    Context, Hosts, Nanos, Node, NodeId, NotDurable, Outcome, Record, RequestId, Requires, Span, Stable,
+    Context, EffectBuffer, Hosts, Nanos, Node, NodeId, NotDurable, Outcome, Record, RequestId, Requires, Span, Stable,
 };
 use splitbrain_parts::status::Status;
 use std::collections::VecDeque;
@@ -58,6 +58,7 @@ impl Stable for Disk {
 #[derive(Clone, Debug)]
 pub struct Files {
     system: FileSystem,
+    effects: EffectBuffer<FileSystem>,
     open: [Option<(RequestId, Op)>; 2],
     calls: u32,
     answers: VecDeque<(RequestId, Outcome<Reply>)>,
@@ -65,7 +66,7 @@ pub struct Files {
 
 impl Files {
     fn step(&mut self, cx: Cx, step: impl FnOnce(&mut FileSystem, &mut Context<FileSystem>)) {
-        let ((), answers) = cx.lend((), |cx| step(&mut self.system, cx));
+        let ((), answers) = cx.lend((), &mut self.effects, |cx| step(&mut self.system, cx));
         for (request, outcome) in answers {
             if let Outcome::Done(reply) = &outcome {
                 cx.fact(JobFact::Returned { request, reply: reply.clone() });
@@ -163,8 +164,9 @@ impl Node for MapReduce {
     fn start(cx: &mut Context<Self>) -> Self {
         cx.write(Change::Start);
         cx.set_timer(Timer::Heartbeat, Span::new(Nanos::ZERO, cx.config().heartbeat));
-        let files =
-            Files { system: cx.lend((), FileSystem::start).0, open: [None, None], calls: 0, answers: VecDeque::new() };
+        let mut effects = EffectBuffer::default();
+        let (system, _) = cx.lend((), &mut effects, FileSystem::start);
+        let files = Files { system, effects, open: [None, None], calls: 0, answers: VecDeque::new() };
         let master = (cx.id() == MASTER).then(|| {
             cx.set_timer(Timer::Checkpoint, cx.config().checkpoint);
             Box::new(Master::start(cx))

@@ -3,7 +3,7 @@
 use crate::compare_and_swap_lock::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Nanos, Span};
 
 /// The settings of a lock in a versioned register.

@@ -8,7 +8,8 @@ use crate::parts::critical_section::{
     Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
-use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_consensus::hosted::{self, HostsLog, Log, LogChange, LogMessage};
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
     Record, Revision, SortedMap,
@@ -250,7 +251,7 @@ impl Locking for CompareAndSwap {
             return Err(("retry", why));
         }
         Self::shared(config).check_servers(nodes)?;
-        raft::check_hosted(&config.raft, config.servers)
+        hosted::check_config(&config.raft, config.servers)
     }
 
     fn needs(config: &Config) -> Need {
@@ -260,7 +261,7 @@ impl Locking for CompareAndSwap {
 
     /// The answer to a swap must arrive before the next one.
     fn deadlines(config: &Config) -> Vec<Deadline> {
-        let mut deadlines = raft::hosted_deadlines(&config.raft);
+        let mut deadlines = hosted::deadlines(&config.raft);
         deadlines.push(Deadline::of("retry", config.retry.min, 5, 4));
         deadlines.push(Deadline {
             delay: config.retry.max * 2,

@@ -1,7 +1,7 @@
 //! The messages.
 
 use crate::families::mutual_exclusion::{Lock, Owner};
-use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
 use std::fmt;
 

@@ -7,7 +7,7 @@
 //! register on top of etcd. Its idea is older: Cary Gray & David Cheriton, *Leases* (1989).
 //!
 //! **Roles.** The first `servers` nodes are lock servers. They replicate the registers ([`Registers`]) with
-//! [`raft`](splitbrain_consensus::v1::raft). The guarded resource and the clients are those of
+//! [`raft`](splitbrain_consensus::raft). The guarded resource and the clients are those of
 //! [`critical_section`](crate::parts::critical_section).
 //!
 //! **Messages.**

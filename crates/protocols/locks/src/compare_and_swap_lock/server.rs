@@ -3,7 +3,8 @@
 use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Swap};
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Locking};
-use splitbrain_consensus::v1::raft::{LogMessage, Next, Replica, Timer};
+use splitbrain_consensus::hosted::{LogMessage, Next, Replica};
+use splitbrain_consensus::raft::Timer;
 use splitbrain_core::node::{NodeId, Revision, SortedMap};
 
 /// The content of a register.

@@ -3,7 +3,7 @@
 use crate::lock_service::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Nanos};
 
 /// The settings of a lock service.

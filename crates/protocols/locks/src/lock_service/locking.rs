@@ -9,7 +9,8 @@ use crate::parts::critical_section::{
     Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
-use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_consensus::hosted::{self, HostsLog, Log, LogChange, LogMessage};
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
     Record, Revision, SortedMap,
@@ -311,7 +312,7 @@ impl Locking for Sessions {
             return Err(("session_timeout", format!("{} is too short: expected at least 3ns", config.session_timeout)));
         }
         Self::shared(config).check_servers(nodes)?;
-        raft::check_hosted(&config.raft, config.servers)
+        hosted::check_config(&config.raft, config.servers)
     }
 
     fn needs(config: &Config) -> Need {
@@ -321,7 +322,7 @@ impl Locking for Sessions {
 
     /// The answer to a keep-alive must arrive before the next one.
     fn deadlines(config: &Config) -> Vec<Deadline> {
-        let mut deadlines = raft::hosted_deadlines(&config.raft);
+        let mut deadlines = hosted::deadlines(&config.raft);
         deadlines.push(Deadline::of("session_timeout", config.keep_alive(), 5, 4));
         deadlines
     }

@@ -1,7 +1,7 @@
 //! The messages, and the commands in the log of the service.
 
 use crate::families::mutual_exclusion::{Lock, Owner, Session};
-use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
 use std::fmt;
 

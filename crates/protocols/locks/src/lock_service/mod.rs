@@ -9,7 +9,7 @@
 //! effect).
 //!
 //! **Roles.** The first `servers` nodes are lock servers. They replicate the sessions and queues ([`Tree`]) with
-//! [`raft`](splitbrain_consensus::v1::raft). Clients talk to the leader; another server passes their messages on. The
+//! [`raft`](splitbrain_consensus::raft). Clients talk to the leader; another server passes their messages on. The
 //! guarded resource and the clients are those of [`critical_section`](crate::parts::critical_section).
 //!
 //! **Sessions.** A client opens a session ([`Open`](Command::Open)) and repeats a [`KeepAlive`](Message::KeepAlive)

@@ -4,7 +4,8 @@ use crate::families::mutual_exclusion::{Lessee, Lock, LockFact, Owner};
 use crate::lock_service::tree::Removed;
 use crate::lock_service::{Bug, Command, Message, Session, Sessions, Timer, Tree};
 use crate::parts::critical_section::{Cx, Locking};
-use splitbrain_consensus::v1::raft::{self, LogMessage, Next, Replica};
+use splitbrain_consensus::hosted::{LogMessage, Next, Replica};
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
 
 /// A lock server.

@@ -104,6 +104,4 @@ impl Node for HashRing {
         }
         Ok(Requires::Nothing)
     }
-
-    splitbrain_core::former_names!(Node);
 }

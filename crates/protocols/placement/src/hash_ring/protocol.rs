@@ -135,8 +135,6 @@ impl Protocol for HashRing {
         Some((delays.message_max + delays.sync_max) * 4 + delays.refusal_max)
     }
 
-    splitbrain_core::former_names!(Protocol);
-
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         super::message::message_kinds()
     }

@@ -177,8 +177,6 @@ impl Node for HashTable {
             | Message::Sync { .. } => Ok(Requires::Nothing),
         }
     }
-
-    splitbrain_core::former_names!(Node);
 }
 
 impl HashTable {

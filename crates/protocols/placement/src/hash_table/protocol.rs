@@ -126,8 +126,6 @@ impl Protocol for HashTable {
         Some(config.patience + (delays.message_max + delays.sync_max * 2) * 8)
     }
 
-    splitbrain_core::former_names!(Protocol);
-
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         super::message::message_kinds()
     }

@@ -3,7 +3,7 @@
 use crate::chain_replication::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Nanos};
 
 /// The settings of chain replication.

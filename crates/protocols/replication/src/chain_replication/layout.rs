@@ -3,7 +3,7 @@
 use crate::chain_replication::{Bug, Config, bugs, features};
 use crate::views::{Layout, Mistake, Reads, Shared, Successor, View, ViewNode};
 use serde_json::{Value, json};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Feature, NodeId, PlantedBug};
 
 /// The layout of chain replication.

@@ -4,7 +4,7 @@ use crate::primary_backup::Bug;
 use crate::views::Successor;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Nanos};
 
 /// The settings of primary-backup replication.

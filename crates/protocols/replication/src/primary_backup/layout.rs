@@ -3,7 +3,7 @@
 use crate::primary_backup::{Bug, Config, Replication, bugs, features};
 use crate::views::{Answers, Layout, Mistake, Reads, Shared, Successor, View, ViewNode};
 use serde_json::{Value, json};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Feature, NodeId, PlantedBug};
 use splitbrain_parts::settings::check_count;
 

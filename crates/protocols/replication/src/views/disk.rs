@@ -1,7 +1,7 @@
 //! The durable state.
 
 use crate::views::{End, View};
-use splitbrain_consensus::v1::raft::{Log, LogChange};
+use splitbrain_consensus::hosted::{Log, LogChange};
 use splitbrain_core::node::Stable;
 use splitbrain_families::replicated_log::{Entry, Index, LogFact, Term};
 use splitbrain_parts::log::EntryLog;

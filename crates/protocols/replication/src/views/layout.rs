@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Context, Feature, Nanos, NodeId, PlantedBug};
 use splitbrain_families::replicated_log::Term;
 use std::fmt::Debug;

@@ -1,7 +1,7 @@
 //! The messages.
 
 use crate::views::View;
-use splitbrain_consensus::v1::raft::LogMessage;
+use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
 use splitbrain_core::node::RequestId;
 use splitbrain_families::replicated_log::{Entry, Index, Term};

@@ -10,7 +10,7 @@
 //! KIP-279, KIP-497 and KAFKA-7128).
 //!
 //! **Roles.** The first nodes are *view servers* ([`ViewServer`]). They agree on a sequence of views with
-//! [`raft`](splitbrain_consensus::v1::raft). A [`View`] names the *in-sync set*: the primary, and the backups that have
+//! [`raft`](splitbrain_consensus::raft). A [`View`] names the *in-sync set*: the primary, and the backups that have
 //! every committed entry. All other nodes are servers with a copy ([`Server`]). A server outside of the in-sync set, a
 //! *spare*, copies the log too, so that it can join. A [`Layout`] says from which server each one copies.
 //!

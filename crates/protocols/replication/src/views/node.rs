@@ -3,7 +3,8 @@
 use crate::views::disk::fact_of;
 use crate::views::{Change, Disk, Layout, Message, Server, Shared, Shown, Timer, View, ViewNode, ViewServer};
 use serde_json::json;
-use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, check_hosted, hosted_deadlines};
+use splitbrain_consensus::hosted::{self, HostsLog, Log, LogChange, LogMessage};
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
     Outcome, PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
@@ -211,7 +212,7 @@ impl<L: Layout> Protocol for ViewNode<L> {
         let shared = L::shared(config);
         shared.check(nodes)?;
         L::check(config, nodes - shared.view_servers)?;
-        check_hosted(L::raft(config), shared.view_servers)
+        hosted::check_config(L::raft(config), shared.view_servers)
     }
 
     fn not_guaranteed(config: &L::Config) -> Vec<&'static str> {
@@ -234,7 +235,7 @@ impl<L: Layout> Protocol for ViewNode<L> {
     fn deadlines(config: &L::Config, _: u32) -> Vec<Deadline> {
         let Shared { ping, .. } = L::shared(config);
         let ping = Deadline { delay: ping, ..Deadline::of("ping", L::shared(config).dead_after(), 2, 4) };
-        hosted_deadlines(L::raft(config)).into_iter().chain([ping]).collect()
+        hosted::deadlines(L::raft(config)).into_iter().chain([ping]).collect()
     }
 
     fn config_schema() -> Option<serde_json::Value> {

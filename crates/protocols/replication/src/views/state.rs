@@ -2,7 +2,7 @@
 
 use crate::views::{Disk, Layout, View, ViewServer};
 use serde::Serialize;
-use splitbrain_consensus::v1::raft;
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{NodeId, RequestId, SortedSet};
 use splitbrain_families::replicated_log::{Index, NodeSet, Term};
 use splitbrain_parts::machine::Machine;

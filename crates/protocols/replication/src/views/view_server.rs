@@ -1,7 +1,8 @@
 //! The view service: it agrees on the views with Raft, and replaces a primary that is silent.
 
 use crate::views::{Cx, End, Layout, Message, Mistake, Successor, Timer, View, ViewNode};
-use splitbrain_consensus::v1::raft::{self, LogMessage, Next, Replica};
+use splitbrain_consensus::hosted::{LogMessage, Next, Replica};
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{LogFact, Term};
 

@@ -5,11 +5,12 @@ use crate::families::shared_objects::{ObjectFact, SharedObjects, checks_except, 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::v1::raft::{self, Change, Disk, Raft, Reads, Timer};
+use splitbrain_consensus::hosted;
+use splitbrain_consensus::raft::{self, Change, Disk, Raft, Reads, Timer};
 use splitbrain_core::kinds_of;
 use splitbrain_core::node::{
-    BugCount, Bugs, Context, Deadline, Delays, Feature, Harness, Hosts, Leaders, Nanos, Need, Node, NodeId, NotDurable,
-    Outcome, PlantedBug, Protocol, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Bugs, Context, Deadline, Delays, EffectBuffer, Feature, Harness, Hosts, Leaders, Nanos, Need, Node,
+    NodeId, NotDurable, Outcome, PlantedBug, Protocol, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::LogFact;
 use splitbrain_families::store;
@@ -54,6 +55,7 @@ impl fmt::Debug for Message {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct CpStore {
     raft: Raft,
+    effects: EffectBuffer<Raft>,
     /// The leader's open requests, each with the node that the client has asked.
     open: Waiting<(NodeId, store::Op)>,
     /// Local reads, each with the index that the node must have applied first.
@@ -90,7 +92,7 @@ impl CpStore {
 
     /// Runs a handler of Raft, and then answers the requests that it has completed.
     fn step(&mut self, cx: &mut Context<Self>, step: impl FnOnce(&mut Raft, &mut Context<Raft>)) {
-        let ((), answers) = cx.lend((), |cx| step(&mut self.raft, cx));
+        let ((), answers) = cx.lend((), &mut self.effects, |cx| step(&mut self.raft, cx));
         for (request, outcome) in answers {
             self.pass_back(request, outcome, cx);
         }
@@ -157,7 +159,9 @@ impl Node for CpStore {
     const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
-        CpStore { raft: cx.lend((), Raft::start).0, open: Waiting::default(), reads: Waiting::default() }
+        let mut effects = EffectBuffer::default();
+        let (raft, _) = cx.lend((), &mut effects, Raft::start);
+        CpStore { raft, effects, open: Waiting::default(), reads: Waiting::default() }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
@@ -319,7 +323,7 @@ impl Protocol for CpStore {
     }
 
     fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
-        raft::hosted_deadlines(&config.raft)
+        hosted::deadlines(&config.raft)
     }
 
     fn not_guaranteed(_: &Config) -> Vec<&'static str> {

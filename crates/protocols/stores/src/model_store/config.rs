@@ -7,7 +7,7 @@ use crate::families::shared_objects::{Object, Program, checks_except, limits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use splitbrain_consensus::v1::raft::Reads;
+use splitbrain_consensus::raft::Reads;
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Harness, Leaders, Nanos, Need, Node, NodeId, PlantedBug,
     Protocol, Span, schema_of,

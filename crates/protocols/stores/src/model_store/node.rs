@@ -9,7 +9,7 @@ use crate::cp_store::CpStore;
 use crate::families::shared_objects::{ObjectFact, SharedObjects};
 use serde_json::json;
 use splitbrain_core::node::{
-    Context, Hosts, Node, NodeId, NotDurable, Record, RequestId, Requires, Stable, debug_is_inner,
+    Context, EffectBuffer, Hosts, Node, NodeId, NotDurable, Record, RequestId, Requires, Stable, debug_is_inner,
 };
 use splitbrain_families::store::sessions::{Op, Token};
 use splitbrain_parts::status::Status;
@@ -18,21 +18,38 @@ use splitbrain_parts::status::Status;
 #[derive(Clone)]
 pub struct ModelStore(Algorithm);
 
-/// Runs a handler of the algorithm, and passes its replies on to the clients.
-fn run<P: Node<Family = SharedObjects>, T>(cx: &mut Context<ModelStore>, step: impl FnOnce(&mut Context<P>) -> T) -> T
+/// The node of an algorithm.
+#[derive(Clone)]
+struct Part<P: Node> {
+    node: P,
+    effects: EffectBuffer<P>,
+}
+
+impl<P: Node<Family = SharedObjects>> Part<P>
 where
     ModelStore: Hosts<P, Key = ()> + Node<Family = SharedObjects>,
 {
-    let (result, answers) = cx.lend((), step);
-    answers.into_iter().for_each(|(request, outcome)| cx.reply(request, outcome));
-    result
+    fn start(cx: &mut Context<ModelStore>) -> Box<Self> {
+        let mut effects = EffectBuffer::default();
+        let (node, answers) = cx.lend((), &mut effects, P::start);
+        assert!(answers.is_empty(), "a node that starts has no requests");
+        Box::new(Part { node, effects })
+    }
+
+    /// Runs a handler of the algorithm, and passes its replies on to the clients.
+    fn run(&mut self, cx: &mut Context<ModelStore>, step: impl FnOnce(&mut P, &mut Context<P>)) {
+        let ((), answers) = cx.lend((), &mut self.effects, |cx| step(&mut self.node, cx));
+        for (request, outcome) in answers {
+            cx.reply(request, outcome);
+        }
+    }
 }
 
 /// Defines the types and handlers of the node. Each algorithm has a field of the disk and a part of the configuration.
 macro_rules! algorithms {
     ($($part:ident: $field:ident, $models:pat, $config:ident => $own:expr;)+) => {
         #[derive(Clone)]
-        enum Algorithm { $($part(Box<$part>),)+ }
+        enum Algorithm { $($part(Box<Part<$part>>),)+ }
 
         #[derive(Clone, Default)]
         pub struct Disk { $($field: <$part as Node>::Stable,)+ }
@@ -84,25 +101,29 @@ macro_rules! algorithms {
             const NOTIFY_ON_SYNC: bool = true;
 
             fn start(cx: &mut Context<Self>) -> Self {
-                ModelStore(match cx.config().model { $($models => Algorithm::$part(run(cx, $part::start).into()),)+ })
+                ModelStore(match cx.config().model { $($models => Algorithm::$part(Part::start(cx)),)+ })
             }
 
             fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
                 match (&mut self.0, message) {
-                    $((Algorithm::$part(part), Message::$part(own)) => run(cx, |cx| part.on_message(from, own, cx)),)+
+                    $((Algorithm::$part(part), Message::$part(own)) => {
+                        part.run(cx, |node, cx| node.on_message(from, own, cx));
+                    })+
                     (_, other) => unreachable!("{other:?} belongs to another model"),
                 }
             }
 
             fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
                 match (&mut self.0, timer) {
-                    $((Algorithm::$part(part), Timer::$part(own)) => run(cx, |cx| part.on_timer(own, cx)),)+
+                    $((Algorithm::$part(part), Timer::$part(own)) => part.run(cx, |node, cx| node.on_timer(own, cx)),)+
                     (_, other) => unreachable!("{other:?} belongs to another model"),
                 }
             }
 
             fn on_synced(&mut self, disk: &Disk, cx: &mut Context<Self>) {
-                match &mut self.0 { $(Algorithm::$part(part) => run(cx, |cx| part.on_synced(&disk.$field, cx)),)+ }
+                match &mut self.0 {
+                    $(Algorithm::$part(part) => part.run(cx, |node, cx| node.on_synced(&disk.$field, cx)),)+
+                }
             }
 
             fn on_request(&mut self, request: RequestId, mut op: Op, cx: &mut Context<Self>) {
@@ -111,14 +132,14 @@ macro_rules! algorithms {
                 }
                 match (&mut self.0, op.action.on_register()) {
                     (Algorithm::CpStore(log), Some((key, None))) if cx.config().model == Model::Sequential => {
-                        run(cx, |cx| log.read_locally(request, key, op.token.time, cx));
+                        log.run(cx, |log, cx| log.read_locally(request, key, op.token.time, cx));
                     }
-                    $((Algorithm::$part(part), _) => run(cx, |cx| part.on_request(request, op, cx)),)+
+                    $((Algorithm::$part(part), _) => part.run(cx, |node, cx| node.on_request(request, op, cx)),)+
                 }
             }
 
             fn view(&self, disk: &Disk) -> Status {
-                match &self.0 { $(Algorithm::$part(part) => part.view(&disk.$field),)+ }
+                match &self.0 { $(Algorithm::$part(part) => part.node.view(&disk.$field),)+ }
             }
 
             fn configuration(config: &Config) -> Option<serde_json::Value> {

@@ -8,7 +8,7 @@ use crate::replicated_commit::via_raft::storage::{
     COORDINATOR, Command, Group, GroupChange, group_of, part_of, site_of,
 };
 use crate::replicated_commit::{Bug, Change, Config, Message, ReplicatedCommit, Timer, View};
-use splitbrain_consensus::v1::raft::{self, Next as InLog, Replica as LogReplica};
+use splitbrain_consensus::hosted::{self, Next as InLog, Replica as LogReplica};
 use splitbrain_core::node::{Context, Deadline, NodeId, Revision, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
 use std::collections::VecDeque;
@@ -258,10 +258,10 @@ pub(crate) fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static 
     if !(1..=SITES_MAX).contains(&config.sites) {
         return Err(("sites", format!("found {}, expected 1 to {SITES_MAX}", config.sites)));
     }
-    raft::check_with_snapshots(&config.raft, nodes)
+    hosted::check_with_snapshots(&config.raft, nodes)
 }
 
 /// Every group has the deadlines of Raft.
 pub(crate) fn deadlines(config: &Config) -> Vec<Deadline> {
-    raft::hosted_deadlines(&config.raft)
+    hosted::deadlines(&config.raft)
 }

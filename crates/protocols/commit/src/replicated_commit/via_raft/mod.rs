@@ -4,7 +4,7 @@
 //!
 //! **The papers.** Gray & Lamport 2006, section 1, on a fault-tolerant coordinator. Corbett et al., *Spanner*
 //! (OSDI 2012), section 2: each participant is a group, and its leader acts for it. Ongaro & Ousterhout 2014 for Raft.
-//! The groups run the protocol [`raft`](splitbrain_consensus::v1::raft) itself, embedded with
+//! The groups run the protocol [`raft`](splitbrain_consensus::raft) itself, embedded with
 //! [`Hosts`](splitbrain_core::node::Hosts).
 //!
 //! **Roles.** Group 0 is the coordinator, and group i is site i. Every node has a replica of every group. A leader

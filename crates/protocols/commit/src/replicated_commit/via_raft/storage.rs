@@ -2,7 +2,8 @@
 
 use crate::parts::resource::Work;
 use crate::replicated_commit::{Change, Config, Disk, Message, ReplicatedCommit, Timer, Why};
-use splitbrain_consensus::v1::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_consensus::hosted::{HostsLog, Log, LogChange, LogMessage};
+use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{Node, NodeId, NotDurable, RequestId, SortedMap, Stable};
 use splitbrain_families::atomic_commit::{CommitFact, Decision, Part, Site, Txn};
 use splitbrain_families::replicated_log::LogFact;

@@ -20,7 +20,6 @@
 mod answers;
 mod balance;
 mod configured;
-mod deprecated;
 mod expected;
 mod facts;
 mod in_words;
@@ -35,7 +34,6 @@ mod views;
 mod words;
 
 #[doc(hidden)]
-pub use deprecated::*;
 pub(crate) use expected::{ExpectedOwners, Traits, key_position, point_position};
 pub use facts::{Placement, PlacementFact};
 pub use load::Lookups;

@@ -22,7 +22,6 @@
 //! Paxos* (2009), say what must have reached the new owners before the old ones stop.
 
 mod copies;
-mod deprecated;
 mod facts;
 mod in_words;
 mod load;
@@ -38,7 +37,6 @@ mod timers;
 mod words;
 
 #[doc(hidden)]
-pub use deprecated::*;
 pub use facts::{ReplicatedStore, StoreFact};
 pub use load::Requests;
 pub use oracle::StoreOracle;

@@ -10,11 +10,15 @@
 //!
 //! **What is left out.** Membership changes, leadership transfers and lazy appends.
 
-use super::hosted_log::{Log, LogChange, LogMessage, PLACEHOLDER, names_in, snapshot_name};
-use super::{Config, Consensus, Raft};
-use crate::v1::multi_paxos::MultiPaxos;
+mod consensus;
+mod log;
+
+use crate::raft::{Config, Raft};
+pub use consensus::Consensus;
+pub use log::{Log, LogChange, LogMessage};
+use log::{PLACEHOLDER, names_in, snapshot_name};
 use splitbrain_core::node::{
-    Context, Deadline, Fact, HostedBy, Hosting, Node, NodeId, Outcome, Protocol, Record, RequestId,
+    Context, Deadline, EffectBuffer, Fact, Hosting, Node, NodeId, Outcome, Protocol, Record, RequestId,
 };
 use splitbrain_families::replicated_log::{Index, LogFact};
 use std::collections::VecDeque;
@@ -65,12 +69,7 @@ pub trait HostsLog<P: Consensus = Raft>: Node {
 }
 
 /// Describes how a node that implements [`HostsLog`] hosts the protocol of its logs.
-#[doc(hidden)]
-pub struct AsLog;
-
-impl<N: HostsLog> HostedBy<N> for Raft {
-    type Hosting = AsLog;
-}
+struct AsLog;
 
 impl<P: Consensus, N: HostsLog<P>> Hosting<N, P> for AsLog {
     type Key = N::Group;
@@ -122,8 +121,9 @@ pub enum Next<C> {
 
 /// A node's replica of a log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Replica<P = Raft> {
+pub struct Replica<P: Node = Raft> {
     protocol: P,
+    effects: EffectBuffer<P>,
     /// The last entry that the host has executed.
     executed: Index,
     /// The reads that are confirmed.
@@ -135,8 +135,9 @@ pub struct Replica<P = Raft> {
 impl<P: Consensus> Replica<P> {
     /// Starts the protocol for a log.
     pub fn start<N: HostsLog<P>>(group: N::Group, cx: &mut Context<N>) -> Self {
-        let protocol = cx.lend_through::<AsLog, P, _>(group, P::start_hosted).0;
-        Replica { protocol, executed: Index(0), confirmed: VecDeque::new(), requests: 0 }
+        let mut effects = EffectBuffer::default();
+        let (protocol, _) = cx.lend_through::<AsLog, P, _>(group, &mut effects, P::start_hosted);
+        Replica { protocol, effects, executed: Index(0), confirmed: VecDeque::new(), requests: 0 }
     }
 
     /// Handles a message of another replica.
@@ -199,7 +200,7 @@ impl<P: Consensus> Replica<P> {
         cx: &mut Context<N>,
         step: impl FnOnce(&mut P, &mut Context<P>),
     ) {
-        let ((), answers) = cx.lend_through::<AsLog, P, _>(group, |cx| step(&mut self.protocol, cx));
+        let ((), answers) = cx.lend_through::<AsLog, P, _>(group, &mut self.effects, |cx| step(&mut self.protocol, cx));
         // The host learns from the log itself that a command is committed.
         let is_read = |name: &RequestId| N::log(group, cx.stable()).commands.get(name).is_none();
         let done = answers.into_iter().filter(|(_, outcome)| matches!(outcome, Outcome::Done(_)));
@@ -222,6 +223,11 @@ impl<P: Consensus> Replica<P> {
         self.confirmed.pop_front().map(Next::Confirmed)
     }
 
+    /// Returns the position of the leader in its group, if known. It may be this node.
+    pub fn leader(&self) -> Option<NodeId> {
+        self.protocol.known_leader()
+    }
+
     /// Whether this node is the leader.
     pub fn leads(&self) -> bool {
         self.protocol.is_leader()
@@ -233,7 +239,7 @@ impl Replica {
     /// no longer leads, there is none.
     pub fn confirm<N: HostsLog>(&mut self, group: N::Group, life: u32, cx: &mut Context<N>) -> RequestId {
         let name = self.name(life, cx);
-        self.step(group, cx, |raft, cx| Raft::step(cx, |cx| raft.0.confirm(name, cx)));
+        self.step(group, cx, |raft, cx| raft.confirm(name, cx));
         name
     }
 
@@ -242,11 +248,6 @@ impl Replica {
     pub fn passes_on<N: HostsLog>(&self, from: NodeId, cx: &Context<N>) -> Option<NodeId> {
         let is_from_client = from.index() >= N::replicas(cx.config(), cx.nodes()) as usize;
         self.leader().filter(|leader| is_from_client && *leader != cx.id())
-    }
-
-    /// Returns the position of the leader in its group, if known. It may be this node.
-    pub fn leader(&self) -> Option<NodeId> {
-        self.protocol.leader()
     }
 
     /// Whether this node is the leader and has executed all commands that were committed under earlier leaders.
@@ -288,12 +289,4 @@ pub fn check_with_snapshots(config: &Config, nodes: u32) -> Result<(), (&'static
 pub fn deadlines(config: &Config) -> Vec<Deadline> {
     let of_host = |deadline| Deadline { key: "raft.election_timeout", ..deadline };
     Raft::deadlines(config, 0).into_iter().map(of_host).collect()
-}
-
-impl Replica<MultiPaxos> {
-    /// Returns the position of the leader in its group, if known. It may be this node.
-    #[doc(hidden)]
-    pub fn leader(&self) -> Option<NodeId> {
-        self.protocol.leader()
-    }
 }

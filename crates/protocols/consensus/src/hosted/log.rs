@@ -1,6 +1,7 @@
 //! The durable state and the messages of a log whose entries refer to the commands of a host.
 
-use super::{Consensus, Disk, Raft};
+use super::Consensus;
+use crate::raft::{Disk, Raft};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Node, NodeId, NotDurable, Record, RequestId, SortedSet, Stable};
 use splitbrain_families::replicated_log::{Command, Index};
