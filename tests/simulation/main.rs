@@ -14,6 +14,7 @@ mod faults;
 mod forged;
 mod golden;
 mod golden_file;
+mod hosts;
 mod hunts;
 mod liveness;
 mod lost_acknowledged;

@@ -54,12 +54,12 @@ pub struct Harness {
     pub planned: Option<(&'static str, Nanos)>,
     /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.
     pub ignores_deposed_leaders: bool,
-    /// Whether the nodes notice no offset or jump of their clocks.
+    /// The nodes that notice no offset or jump of their clocks.
     #[doc(hidden)]
-    pub has_monotonic_clock: bool,
-    /// Whether the nodes go on while their disks are stalled or slow.
+    pub with_monotonic_clocks: Vec<NodeId>,
+    /// The nodes that go on while their disks are stalled or slow.
     #[doc(hidden)]
-    pub ignores_slow_disks: bool,
+    pub ignoring_slow_disks: Vec<NodeId>,
     /// Whether a leader can have a lower term than its predecessor, because new members have promised nothing yet.
     #[doc(hidden)]
     pub terms_can_fall: bool,

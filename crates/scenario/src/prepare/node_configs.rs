@@ -145,6 +145,7 @@ impl Found<'_> {
         let (common, nodes) = (&*self.configs[0], self.scenario.file.nodes);
         let mut differing = differences(&self.values[0].1, resolved, "");
         differing.retain(|key| Some(key) != self.wishes.as_ref());
+        let only_key = if let [only] = &differing[..] { only.clone() } else { String::new() };
         match common.protocol().node_options {
             Some(allowed) => {
                 let covers = |option: &&str, key: &str| format!("{key}.").starts_with(&format!("{option}."));
@@ -155,16 +156,27 @@ impl Found<'_> {
             }
             None if config.check_config(nodes).is_err() => {}
             None if rules_of(config) != rules_of(common) || config.needs(nodes) != common.needs(nodes) => {
-                let key = if let [only] = &differing[..] { only.clone() } else { String::new() };
                 return Err((
-                    key,
+                    only_key,
                     "all nodes must agree on it, because the checks or the quorums depend on it".to_owned(),
                 ));
             }
             None => {}
         }
         let checked = config.check_config(nodes).and_then(|()| check_programs(config, self.scenario));
-        checked.map_err(|(key, why)| (key.to_owned(), why))
+        checked.map_err(|(key, why)| (key.to_owned(), why))?;
+
+        // The engine takes from the common configuration which nodes a fault affects.
+        let (own, shared) = (config.harness(nodes), common.harness(nodes));
+        if own.with_monotonic_clocks != shared.with_monotonic_clocks
+            || own.ignoring_slow_disks != shared.ignoring_slow_disks
+        {
+            return Err((
+                only_key,
+                "all nodes must agree on it, because it decides which faults they notice".to_owned(),
+            ));
+        }
+        Ok(())
     }
 }
 

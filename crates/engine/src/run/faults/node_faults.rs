@@ -12,17 +12,18 @@ use splitbrain_core::spec::story::some_of;
 
 /// Begins a fault at each of the nodes.
 pub fn begin(world: &mut World, disks: &mut Disks, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
-    let goes_unnoticed = match node_fault {
-        NodeFault::Offset(_) | NodeFault::Jumped(_) | NodeFault::Strobes { .. } => world.harness.has_monotonic_clock,
-        NodeFault::Stalled | NodeFault::SlowSync(_) => world.harness.ignores_slow_disks,
-        _ => false,
+    let unaffected: &[NodeId] = match node_fault {
+        NodeFault::Offset(_) | NodeFault::Jumped(_) | NodeFault::Strobes { .. } => &world.harness.with_monotonic_clocks,
+        NodeFault::Stalled | NodeFault::SlowSync(_) => &world.harness.ignoring_slow_disks,
+        _ => &[],
     };
-    if goes_unnoticed {
+    let nodes: Vec<NodeId> = nodes.iter().copied().filter(|node| !unaffected.contains(node)).collect();
+    if nodes.is_empty() {
         return;
     }
 
     let mut affected = Vec::new();
-    for node in nodes {
+    for node in &nodes {
         if node_fault == NodeFault::Lies && !disks.may_lose(world, by, *node) {
             continue;
         }

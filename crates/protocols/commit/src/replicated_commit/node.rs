@@ -24,6 +24,7 @@ impl Node for ReplicatedCommit {
     type Message = Message;
     type Timer = Timer;
     type View = View;
+    const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
         if cx.config().via == Via::Raft {
@@ -53,6 +54,12 @@ impl Node for ReplicatedCommit {
                     member.on_timer(timer, cx);
                 }
             }
+        }
+    }
+
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        if let Some(member) = &mut self.member {
+            member.on_synced(durable, cx);
         }
     }
 
@@ -263,6 +270,7 @@ impl Protocol for ReplicatedCommit {
         leaders.other_groups = config.sites;
         let mut harness = Harness::from(leaders);
         harness.plain_workload = Some(crate::parts::harness::at_all_sites(config.sites));
+        config.raft.describe_machines(nodes, &mut harness);
         harness
     }
 
@@ -365,13 +373,20 @@ impl Protocol for ReplicatedCommit {
     }
 
     /// The oldest transaction gets its locks and commits in one round. Each client may have to wait for all others.
-    fn steady_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+    fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        // Transfers of the leadership can delay a client again and again.
+        if !config.raft.keeps_leaders() {
+            return None;
+        }
         let round = delays.message_max * 12 + delays.sync_max * 12;
         Some((round + delays.refusal_max) * u64::from(delays.clients + 4))
     }
 
     /// On average, a client waits for the clients that need the same keys.
-    fn average_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        if !config.raft.keeps_leaders() {
+            return None;
+        }
         let round = delays.message_max * 12 + delays.sync_max * 12;
         Some((round + delays.refusal_max) * delays.clients_ahead())
     }

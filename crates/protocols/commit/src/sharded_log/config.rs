@@ -10,8 +10,8 @@ use splitbrain_consensus::hosted;
 use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, PlantedBug, Protocol, Revision, Span,
-    schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Harness, Nanos, Need, PlantedBug, Protocol, Revision,
+    Span, schema_of,
 };
 use splitbrain_families::atomic_commit::Key;
 use splitbrain_parts::quorum::majority;
@@ -83,6 +83,11 @@ impl Default for Config {
 }
 
 impl Config {
+    /// Returns whether the leader of a group keeps its role as long as there are no faults.
+    fn keeps_leaders(&self) -> bool {
+        self.via == Via::MultiPaxos || self.raft.keeps_leaders()
+    }
+
     pub(super) fn first(&self) -> Assignment {
         Assignment::first(self.shards, self.groups - self.spare_groups)
     }
@@ -187,17 +192,16 @@ impl Protocol for ShardedLog {
             return Err(("split_above", "splits need `\"placement\": \"range\"`".to_owned()));
         }
         config.check_changes()?;
-        let paxos = &config.multi_paxos;
-        if paxos.voters.is_some() || paxos.membership.is_some() || paxos.alpha.is_some() || !paxos.sometimes.is_never()
-        {
-            return Err((
-                "multi_paxos",
-                "groups do not support `voters`, `membership`, `alpha` and `sometimes`".to_owned(),
-            ));
+        hosted::check_multi_paxos(&config.multi_paxos, config.replicas)?;
+        hosted::check_config(&config.raft, config.replicas)
+    }
+
+    fn harness(config: &Config, nodes: u32) -> Harness {
+        let mut harness = Harness::default();
+        if config.via == Via::Raft {
+            config.raft.describe_machines(nodes, &mut harness);
         }
-        MultiPaxos::check_config(paxos, config.replicas)
-            .map_err(|(key, why)| ("multi_paxos", format!("`{key}`: {why}")))?;
-        hosted::check_with_snapshots(&config.raft, config.replicas)
+        harness
     }
 
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
@@ -256,10 +260,17 @@ impl Protocol for ShardedLog {
     }
 
     fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        // Transfers of the leadership can delay a client again and again.
+        if !config.keeps_leaders() {
+            return None;
+        }
         Some(Limits::new(config, delays).steady())
     }
 
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        if !config.keeps_leaders() {
+            return None;
+        }
         Limits::new(config, delays).average()
     }
 

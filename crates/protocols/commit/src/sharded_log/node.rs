@@ -127,6 +127,7 @@ impl Node for ShardedLog {
     type Message = Message;
     type Timer = Timer;
     type View = Status;
+    const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
         let config = cx.config();
@@ -192,6 +193,17 @@ impl Node for ShardedLog {
                     member.propose(request, cx);
                 }
             }),
+        }
+    }
+
+    /// Multi-Paxos does not wait for its lazy writes.
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        for (group, durable) in durable.raft.iter() {
+            self.step(*group, cx, |member, cx| {
+                if let AnyLog::Raft(log) = &mut member.log {
+                    log.on_synced(*group, durable, cx);
+                }
+            });
         }
     }
 

@@ -1,6 +1,6 @@
 //! What a host needs from the protocol that orders its commands.
 
-use splitbrain_core::node::{Context, Node, NodeId};
+use splitbrain_core::node::{Chance, Context, Node, NodeId};
 use splitbrain_families::replicated_log::{Command, Index, ReplicatedLog};
 
 /// A replicated log that can run inside another protocol.
@@ -17,8 +17,20 @@ pub trait Consensus: Node<Family = ReplicatedLog> {
     /// Returns whether this replica is the leader.
     fn is_leader(&self) -> bool;
 
-    /// Returns the number of entries between two snapshots, or `None` if the replica must not take one now.
-    fn snapshot_every(&self, config: &Self::Config) -> Option<u64>;
+    /// Returns whether this replica leads, but refuses commands for now.
+    fn is_handing_over(&self) -> bool;
+
+    /// Returns whether a leader sends its entries before they are on its own disk.
+    fn appends_lazily(config: &Self::Config) -> bool;
+
+    /// Returns the number of entries between two snapshots.
+    fn snapshot_every(config: &Self::Config) -> Option<u64>;
+
+    /// Returns the probability of a snapshot before that.
+    fn snapshot_now(config: &Self::Config) -> Chance;
+
+    /// Returns whether this replica still needs commands that are not in its log. A snapshot would delete them.
+    fn needs_other_commands(&self) -> bool;
 
     /// Replaces the applied entries by a snapshot.
     fn take_snapshot(&mut self, cx: &mut Context<Self>);

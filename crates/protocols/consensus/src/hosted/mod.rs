@@ -4,27 +4,32 @@
 //! written to disk before it. The operation on Raft's own store is only a placeholder.
 //!
 //! **How to use it.** A node that contains logs implements [`HostsLog`] and has a [`Replica`] for each of them. After
-//! each message and timer, it executes everything that [`Replica::next`] returns. Its state is then the same on every
-//! node, and it comes back after a restart, because the log is executed again. A snapshot is one more command, which
-//! replaces the whole state: see [`Replica::compact`].
+//! each message, timer and sync, it executes everything that [`Replica::next`] returns, and calls
+//! [`Replica::compact`]. Its state is then the same on every node, and it comes back after a restart, because the log
+//! is executed again. A snapshot is one more command, which replaces the whole state.
 //!
-//! **What is left out.** Membership changes, leadership transfers and lazy appends.
+//! The host also passes on what the options mean for splitbrain: see [`Config::describe_machines`] and
+//! [`Config::keeps_leaders`].
+//!
+//! **What is left out.** Membership changes. The quorums and the checks of a host depend on its fixed replicas.
 
 mod consensus;
 mod log;
+mod replica;
 
+use crate::multi_paxos::{self, MultiPaxos};
 use crate::raft::{Config, Raft};
 pub use consensus::Consensus;
+use log::names_in;
 pub use log::{Log, LogChange, LogMessage};
-use log::{PLACEHOLDER, names_in, snapshot_name};
-use splitbrain_core::node::{
-    Context, Deadline, EffectBuffer, Fact, Hosting, Node, NodeId, Outcome, Protocol, Record, RequestId,
-};
-use splitbrain_families::replicated_log::{Index, LogFact};
-use std::collections::VecDeque;
+pub use replica::{Next, Replica};
+use splitbrain_core::node::{Deadline, Fact, Hosting, Node, NodeId, Protocol, Record};
+use splitbrain_families::replicated_log::LogFact;
 use std::fmt;
 use std::hash::Hash;
-use std::sync::Arc;
+
+const FIXED_MEMBERS: &str =
+    "this protocol chooses the replicas, and each one votes: leave out `voters` and `membership`";
 
 /// A node with replicated logs of the protocol `P`.
 pub trait HostsLog<P: Consensus = Raft>: Node {
@@ -109,180 +114,26 @@ impl<P: Consensus, N: HostsLog<P>> Hosting<N, P> for AsLog {
     }
 }
 
-/// What a host must do next.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Next<C> {
-    /// Execute a committed command.
-    Execute(Arc<C>),
-    /// Answer a read: the node was still the leader after it had asked with [`Replica::confirm`], and its state is up
-    /// to date.
-    Confirmed(RequestId),
-}
-
-/// A node's replica of a log.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Replica<P: Node = Raft> {
-    protocol: P,
-    effects: EffectBuffer<P>,
-    /// The last entry that the host has executed.
-    executed: Index,
-    /// The reads that are confirmed.
-    confirmed: VecDeque<RequestId>,
-    /// The number of requests to the protocol since the node's last start.
-    requests: u32,
-}
-
-impl<P: Consensus> Replica<P> {
-    /// Starts the protocol for a log.
-    pub fn start<N: HostsLog<P>>(group: N::Group, cx: &mut Context<N>) -> Self {
-        let mut effects = EffectBuffer::default();
-        let (protocol, _) = cx.lend_through::<AsLog, P, _>(group, &mut effects, P::start_hosted);
-        Replica { protocol, effects, executed: Index(0), confirmed: VecDeque::new(), requests: 0 }
-    }
-
-    /// Handles a message of another replica.
-    pub fn on_message<N: HostsLog<P>>(
-        &mut self,
-        group: N::Group,
-        from: NodeId,
-        message: LogMessage<N::Command, P>,
-        cx: &mut Context<N>,
-    ) {
-        let LogMessage { message, commands } = message;
-        for (name, command) in commands {
-            if N::log(group, cx.stable()).commands.get(&name).is_none() {
-                cx.write(N::log_record(group, LogChange::Command(name, command)));
-            }
-        }
-        let from = from.counted_from(N::first_replica(group, cx.config(), cx.nodes()), cx.nodes());
-        self.step(group, cx, |protocol, cx| protocol.on_message(from, message, cx));
-    }
-
-    /// Handles a timer of the protocol.
-    pub fn on_timer<N: HostsLog<P>>(&mut self, group: N::Group, timer: P::Timer, cx: &mut Context<N>) {
-        self.step(group, cx, |protocol, cx| protocol.on_timer(timer, cx));
-    }
-
-    /// Appends a command if this node is the leader. `life` is how many times the node has started.
-    pub fn append<N: HostsLog<P>>(&mut self, group: N::Group, life: u32, command: N::Command, cx: &mut Context<N>) {
-        if self.leads() {
-            let name = self.name(life, cx);
-            cx.write(N::log_record(group, LogChange::Command(name, Arc::new(command))));
-            self.step(group, cx, |protocol, cx| protocol.on_request(name, PLACEHOLDER, cx));
-        }
-    }
-
-    /// Takes a snapshot if one is due. `restore` returns a command that recreates the current state of the host.
-    pub fn compact<N: HostsLog<P>>(
-        &mut self,
-        group: N::Group,
-        cx: &mut Context<N>,
-        restore: impl FnOnce() -> N::Command,
-    ) {
-        let Some(every) = self.protocol.snapshot_every(N::log_config(cx.config())) else { return };
-        let (snapshot, _) = P::extent(&N::log(group, cx.stable()).entries);
-        if self.executed == self.protocol.last_applied() && self.executed.0 - snapshot.0 >= every {
-            cx.write(N::log_record(group, LogChange::Command(snapshot_name(self.executed), Arc::new(restore()))));
-            self.step(group, cx, P::take_snapshot);
-            cx.write(N::log_record(group, LogChange::Prune));
-        }
-    }
-
-    /// Returns a new name. No other node and no other life of this node uses it.
-    fn name<N: Node>(&mut self, life: u32, cx: &Context<N>) -> RequestId {
-        self.requests += 1;
-        RequestId::of_host((life - 1) * cx.nodes() + cx.id().index() as u32, self.requests)
-    }
-
-    fn step<N: HostsLog<P>>(
-        &mut self,
-        group: N::Group,
-        cx: &mut Context<N>,
-        step: impl FnOnce(&mut P, &mut Context<P>),
-    ) {
-        let ((), answers) = cx.lend_through::<AsLog, P, _>(group, &mut self.effects, |cx| step(&mut self.protocol, cx));
-        // The host learns from the log itself that a command is committed.
-        let is_read = |name: &RequestId| N::log(group, cx.stable()).commands.get(name).is_none();
-        let done = answers.into_iter().filter(|(_, outcome)| matches!(outcome, Outcome::Done(_)));
-        self.confirmed.extend(done.map(|(name, _)| name).filter(is_read));
-    }
-
-    /// Returns what the host must do next, until there is nothing left.
-    pub fn next<N: HostsLog<P>>(&mut self, group: N::Group, cx: &Context<N>) -> Option<Next<N::Command>> {
-        let log = N::log(group, cx.stable());
-        let (snapshot, _) = P::extent(&log.entries);
-        while self.executed < self.protocol.last_applied() {
-            self.executed = self.executed.next().max(snapshot);
-            let name =
-                if self.executed == snapshot { Some(snapshot_name(snapshot)) } else { log.name_at(self.executed) };
-            if let Some(name) = name {
-                let command = log.commands.get(&name).expect("a command is on the disk before its entry");
-                return Some(Next::Execute(command.clone()));
-            }
-        }
-        self.confirmed.pop_front().map(Next::Confirmed)
-    }
-
-    /// Returns the position of the leader in its group, if known. It may be this node.
-    pub fn leader(&self) -> Option<NodeId> {
-        self.protocol.known_leader()
-    }
-
-    /// Whether this node is the leader.
-    pub fn leads(&self) -> bool {
-        self.protocol.is_leader()
-    }
-}
-
-impl Replica {
-    /// Asks the other replicas whether this node is still the leader. [`Next::Confirmed`] is the answer. If the node
-    /// no longer leads, there is none.
-    pub fn confirm<N: HostsLog>(&mut self, group: N::Group, life: u32, cx: &mut Context<N>) -> RequestId {
-        let name = self.name(life, cx);
-        self.step(group, cx, |raft, cx| raft.confirm(name, cx));
-        name
-    }
-
-    /// Returns the leader if a message from `from` must be passed on to it. Replicas pass on what comes from clients,
-    /// but not what another replica has already passed on.
-    pub fn passes_on<N: HostsLog>(&self, from: NodeId, cx: &Context<N>) -> Option<NodeId> {
-        let is_from_client = from.index() >= N::replicas(cx.config(), cx.nodes()) as usize;
-        self.leader().filter(|leader| is_from_client && *leader != cx.id())
-    }
-
-    /// Whether this node is the leader and has executed all commands that were committed under earlier leaders.
-    pub fn leads_up_to_date(&self) -> bool {
-        self.protocol.leads_up_to_date() && self.executed == self.protocol.applied()
-    }
-}
-
-/// Checks the configuration of a hosted Raft with `nodes` replicas, for a host that takes no snapshots.
+/// Checks the configuration of a hosted Raft with `replicas` replicas.
 ///
 /// # Errors
 /// Returns the wrong key, and a sentence with the value found and the values allowed.
-pub fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-    if config.snapshot_every.is_some() {
-        return Err(("raft", "`snapshot_every` is not supported when Raft runs inside this protocol".to_owned()));
+pub fn check_config(config: &Config, replicas: u32) -> Result<(), (&'static str, String)> {
+    if config.voters.is_some() || config.membership.is_some() {
+        return Err(("raft", FIXED_MEMBERS.to_owned()));
     }
-    check_with_snapshots(config, nodes)
+    Raft::check_config(config, replicas).map_err(|(key, why)| ("raft", format!("`{key}`: {why}")))
 }
 
-/// Checks the same for a host that calls [`Replica::compact`].
+/// Checks the same for Multi-Paxos.
 ///
 /// # Errors
 /// Returns the wrong key, and a sentence with the value found and the values allowed.
-pub fn check_with_snapshots(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-    let unsupported = [
-        ("sometimes", !config.sometimes.snapshot_now.is_never()),
-        ("lazy_append", config.lazy_append),
-        ("voters", config.voters.is_some()),
-        ("membership", config.membership.is_some()),
-        ("transfer", config.transfer.is_some()),
-    ];
-    if let Some((key, _)) = unsupported.iter().find(|(_, is_set)| *is_set) {
-        return Err(("raft", format!("`{key}` is not supported when Raft runs inside another protocol")));
+pub fn check_multi_paxos(config: &multi_paxos::Config, replicas: u32) -> Result<(), (&'static str, String)> {
+    if config.voters.is_some() || config.membership.is_some() {
+        return Err(("multi_paxos", FIXED_MEMBERS.to_owned()));
     }
-    Raft::check_config(config, nodes).map_err(|(key, why)| ("raft", format!("`{key}`: {why}")))
+    MultiPaxos::check_config(config, replicas).map_err(|(key, why)| ("multi_paxos", format!("`{key}`: {why}")))
 }
 
 /// Returns the deadlines of a hosted Raft.

@@ -15,6 +15,11 @@ impl MultiPaxos {
     pub(super) fn compact(&mut self, cx: &mut Context<Self>) {
         let now = self.last_applied > cx.stable().compacted() && cx.sometimes(cx.config().sometimes.snapshot_now);
         let Some(every) = (if now { Some(1) } else { cx.config().snapshot_every }) else { return };
+        self.compact_if_due(every, cx);
+    }
+
+    /// Takes a snapshot if at least `every` slots were applied since the last one.
+    pub(super) fn compact_if_due(&mut self, every: u64, cx: &mut Context<Self>) {
         let (index, disk) = (self.last_applied, cx.stable());
         if index.0 < disk.compacted().0 + every {
             return;

@@ -1,8 +1,8 @@
 //! Multi-Paxos as the log of another protocol.
 
 use crate::hosted::Consensus;
-use crate::multi_paxos::{Disk, Message, MultiPaxos, Role};
-use splitbrain_core::node::{Context, NodeId};
+use crate::multi_paxos::{Config, Disk, Message, MultiPaxos, Role};
+use splitbrain_core::node::{Chance, Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Index};
 
 impl Consensus for MultiPaxos {
@@ -22,13 +22,33 @@ impl Consensus for MultiPaxos {
         matches!(self.role, Role::Leader { .. })
     }
 
-    /// A candidate needs commands that are not in its log yet, and the host would delete them.
-    fn snapshot_every(&self, config: &Self::Config) -> Option<u64> {
-        config.snapshot_every.filter(|_| !matches!(self.role, Role::Candidate { .. }))
+    fn is_handing_over(&self) -> bool {
+        false
+    }
+
+    fn appends_lazily(_: &Config) -> bool {
+        false
+    }
+
+    fn snapshot_every(config: &Config) -> Option<u64> {
+        config.snapshot_every
+    }
+
+    fn snapshot_now(config: &Config) -> Chance {
+        config.sometimes.snapshot_now
+    }
+
+    /// Promises report commands. With `alpha`, these and new ones can wait for a slot.
+    fn needs_other_commands(&self) -> bool {
+        match &self.role {
+            Role::Follower => false,
+            Role::Candidate { .. } => true,
+            Role::Leader { phase1, waiting, .. } => !phase1.reported.is_empty() || !waiting.is_empty(),
+        }
     }
 
     fn take_snapshot(&mut self, cx: &mut Context<Self>) {
-        self.compact(cx);
+        self.compact_if_due(1, cx);
     }
 
     fn extent(disk: &Disk) -> (Index, Index) {

@@ -47,7 +47,8 @@ impl Raft {
         }
 
         // Tests ask for snapshots at odd moments. A protocol that embeds this one takes its own (`is_hosted`).
-        if self.last_applied > cx.stable().snapshot_index() && cx.sometimes(cx.config().sometimes.snapshot_now) {
+        let may_compact = !self.is_hosted && self.last_applied > cx.stable().snapshot_index();
+        if may_compact && cx.sometimes(cx.config().sometimes.snapshot_now) {
             self.compact_if_due(1, cx);
         } else if let Some(every) = cx.config().snapshot_every.filter(|_| !self.is_hosted) {
             self.compact_if_due(every, cx);

@@ -4,7 +4,7 @@ use crate::raft::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::marks::planted;
-use splitbrain_core::node::{Bugs, Nanos, NodeId, Span};
+use splitbrain_core::node::{Bugs, Harness, Nanos, NodeId, Span};
 use splitbrain_families::replicated_log::Configuration;
 use splitbrain_parts::leader_timeouts::LeaderTimeouts;
 use splitbrain_parts::membership::{Membership, Wrong, check_members, first_members};
@@ -138,8 +138,18 @@ impl Config {
     }
 
     /// Returns whether a leader keeps its role as long as there are no faults.
-    pub(super) fn keeps_leaders(&self) -> bool {
+    pub fn keeps_leaders(&self) -> bool {
         self.membership.is_none() && self.transfer.is_none()
+    }
+
+    /// Notes which faults of clocks and disks have no effect on the first `replicas` nodes, which run Raft.
+    pub fn describe_machines(&self, replicas: u32, harness: &mut Harness) {
+        if self.monotonic_clock {
+            harness.with_monotonic_clocks = NodeId::all(replicas).collect();
+        }
+        if !self.waits_for_disk {
+            harness.ignoring_slow_disks = NodeId::all(replicas).collect();
+        }
     }
 
     /// Returns the timeouts of the leader and its followers.

@@ -1,8 +1,8 @@
 //! Raft as the log of another protocol.
 
 use crate::hosted::Consensus;
-use crate::raft::{Disk, Message, Raft};
-use splitbrain_core::node::{Context, Node, NodeId, RequestId};
+use crate::raft::{Config, Disk, Message, Raft, Role};
+use splitbrain_core::node::{Chance, Context, Node, NodeId, RequestId};
 use splitbrain_families::replicated_log::{Command, Index};
 use splitbrain_families::store::Key;
 
@@ -30,8 +30,24 @@ impl Consensus for Raft {
         self.leads()
     }
 
-    fn snapshot_every(&self, config: &Self::Config) -> Option<u64> {
+    fn is_handing_over(&self) -> bool {
+        matches!(&self.role, Role::Leader { extras, .. } if extras.successor.is_some())
+    }
+
+    fn appends_lazily(config: &Config) -> bool {
+        config.lazy_append
+    }
+
+    fn snapshot_every(config: &Config) -> Option<u64> {
         config.snapshot_every
+    }
+
+    fn snapshot_now(config: &Config) -> Chance {
+        config.sometimes.snapshot_now
+    }
+
+    fn needs_other_commands(&self) -> bool {
+        false
     }
 
     fn take_snapshot(&mut self, cx: &mut Context<Self>) {

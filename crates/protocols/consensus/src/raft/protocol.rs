@@ -100,7 +100,7 @@ impl Protocol for Raft {
         harness.administrator = config.membership.is_some().then_some("membership");
         harness.notation = Some(&[('t', "term"), ('i', "entry")]);
         harness.ignores_deposed_leaders = true;
-        (harness.has_monotonic_clock, harness.ignores_slow_disks) = (config.monotonic_clock, !config.waits_for_disk);
+        config.describe_machines(nodes, &mut harness);
         harness.on_new_disk = config.first_members(nodes).map(|_| r#"{"bootstrap":false}"#);
         harness.stricter_checks = &["no-deposed-reads", "some-node-electable"];
         // The successor has one timeout to catch up, and one for its election.

@@ -152,7 +152,9 @@ impl Protocol for FileSystem {
     }
 
     fn harness(config: &Config, _: u32) -> Harness {
-        Leaders::elected(config.masters).into()
+        let mut harness = Harness::from(Leaders::elected(config.masters));
+        config.raft.describe_machines(config.masters, &mut harness);
+        harness
     }
 
     fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
@@ -176,7 +178,7 @@ impl Protocol for FileSystem {
         check_count("files", config.files, 0..=100_000, "every checkpoint lists them")?;
         check_count("clones", config.clones, 1..=100_000, "lost replicas must be replaced")?;
         check_times(&[("lease", config.lease), ("heartbeat", config.heartbeat)])?;
-        hosted::check_with_snapshots(&config.raft, config.masters)
+        hosted::check_config(&config.raft, config.masters)
     }
 
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
@@ -235,10 +237,17 @@ impl Protocol for FileSystem {
     }
 
     fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        // Transfers of the leadership can delay a client again and again.
+        if !config.raft.keeps_leaders() {
+            return None;
+        }
         Some(limits::client(config, delays))
     }
 
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        if !config.raft.keeps_leaders() {
+            return None;
+        }
         limits::average(config, delays)
     }
 

@@ -195,6 +195,7 @@ impl Node for FileSystem {
     type Message = Message;
     type Timer = Timer;
     type View = Status;
+    const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
         let config = cx.config();
@@ -233,6 +234,14 @@ impl Node for FileSystem {
             Timer::Own(Duty::Retry(request)) => self.client.retry(request, cx),
             Timer::Own(Duty::Clone(chunk)) => self.server.send_clone(chunk, cx),
         }
+    }
+
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        self.as_master(cx, |master, cx| {
+            if let Some(log) = &mut master.log {
+                log.on_synced((), &durable.log, cx);
+            }
+        });
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {

@@ -128,8 +128,10 @@ impl Protocol for MapReduce {
     }
 
     /// The master of the jobs leads the workers.
-    fn harness(_: &Config, nodes: u32) -> Harness {
-        Leaders::appointed(NodeId::new(0), nodes).into()
+    fn harness(config: &Config, nodes: u32) -> Harness {
+        let mut harness = Harness::from(Leaders::appointed(NodeId::new(0), nodes));
+        config.file_system.raft.describe_machines(config.file_system.masters, &mut harness);
+        harness
     }
 
     fn named_nodes(_: &Config, nodes: u32) -> Vec<NodeRole> {
@@ -209,6 +211,10 @@ impl Protocol for MapReduce {
     }
 
     fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        // Transfers of the leadership can delay a client again and again.
+        if !config.file_system.raft.keeps_leaders() {
+            return None;
+        }
         Some(limits::client(config, nodes, delays) + delays.retry_max * 2)
     }
 

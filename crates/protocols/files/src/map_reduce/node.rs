@@ -160,6 +160,7 @@ impl Node for MapReduce {
     type Message = Message;
     type Timer = Timer;
     type View = Status;
+    const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
         cx.write(Change::Start);
@@ -201,6 +202,11 @@ impl Node for MapReduce {
             }
             Timer::Work(slot) => self.worker.on_computed(slot, &mut self.files, cx),
         }
+        self.proceed(cx);
+    }
+
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        self.files.step(cx, |system, cx| system.on_synced(&durable.files, cx));
         self.proceed(cx);
     }
 

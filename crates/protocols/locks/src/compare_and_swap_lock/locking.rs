@@ -2,19 +2,19 @@
 
 use crate::compare_and_swap_lock::client::Attempt;
 use crate::compare_and_swap_lock::server::Server;
-use crate::compare_and_swap_lock::{Config, Message, Register, Swap, bugs};
+use crate::compare_and_swap_lock::{Command, Config, Message, Register, bugs};
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
+use crate::parts::critical_section::on_raft::{self, OnRaft};
 use crate::parts::critical_section::{
-    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
+    Cx, Event, LockUser, Locking, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
-use splitbrain_consensus::hosted::{self, HostsLog, Log, LogChange, LogMessage};
-use splitbrain_consensus::raft::{self, Raft};
+use splitbrain_consensus::hosted::{Log, LogChange, LogMessage};
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, Revision, SortedMap,
+    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, NodeId, NotDurable, PlantedBug, Revision,
+    SortedMap,
 };
-use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
@@ -58,33 +58,14 @@ impl Timer {
     }
 }
 
-impl HostsLog for CompareAndSwapLock {
-    type Group = ();
-    type Command = Swap;
+impl OnRaft for CompareAndSwap {
+    type Command = Command;
 
-    fn log_config(config: &Config) -> &raft::Config {
-        &config.raft
+    fn log_message(message: LogMessage<Command>) -> Message {
+        Message::Log(message)
     }
-    fn replicas(config: &Config, _: u32) -> u32 {
-        config.servers
-    }
-    fn log((): (), disk: &Disk<Log<Swap>>) -> &Log<Swap> {
-        &disk.lock
-    }
-    fn log_mut((): (), disk: &mut Disk<Log<Swap>>) -> &mut Log<Swap> {
-        &mut disk.lock
-    }
-    fn log_message((): (), message: LogMessage<Swap>) -> Sent<Message> {
-        Sent::Lock(Message::Log(message))
-    }
-    fn log_timer((): (), timer: raft::Timer) -> At<Timer> {
-        At::Lock(Timer::Raft(timer))
-    }
-    fn log_record((): (), change: LogChange<Swap>) -> Record<Self> {
-        Change::Lock(change)
-    }
-    fn log_fact((): (), fact: LogFact) -> Option<LockFact> {
-        Some(LockFact::Logged { fact })
+    fn log_timer(timer: raft::Timer) -> Timer {
+        Timer::Raft(timer)
     }
 }
 
@@ -114,18 +95,16 @@ impl Locking for CompareAndSwap {
     const SHOWN_BY_HARM: &'static [&'static str] = &["version-not-checked", "renewals-ignored", "lease-from-reply"];
 
     type Config = Config;
-    type Disk = Log<Swap>;
+    type Disk = Log<Command>;
     type Message = Message;
     type Timer = Timer;
 
-    /// The servers elect a leader, and a client tries each of them. A single server has no rival in its election.
+    /// The servers elect a leader, and a client tries each of them.
     fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
-        let election = if config.servers == 1 {
-            config.raft.election_timeout.max + delays.sync_max * 4
-        } else {
-            Raft::recovery_bound(&config.raft, config.servers, delays)
-        };
-        election + config.retry.max * u64::from(config.servers)
+        on_raft::election_time(&config.raft, config.servers, delays) + config.retry.max * u64::from(config.servers)
+    }
+    fn raft(config: &Config) -> Option<&raft::Config> {
+        Some(&config.raft)
     }
     fn unused_options(_: &Config) -> Vec<(&'static str, &'static str)> {
         let why = "clients read the leader's registers, and not through Raft";
@@ -181,6 +160,12 @@ impl Locking for CompareAndSwap {
         None
     }
 
+    fn on_synced(&mut self, durable: &Log<Command>, cx: Cx<'_, '_, Self>) {
+        if let Some(server) = &mut self.server {
+            server.on_synced(durable, cx);
+        }
+    }
+
     fn acquire(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
         self.begin(owner, lock, cx);
     }
@@ -191,25 +176,22 @@ impl Locking for CompareAndSwap {
         self.forget(owner, cx);
     }
 
-    /// A swap has no effect before it is committed. The servers emit its facts when they execute it.
-    fn facts_of(record: &LogChange<Swap>, emit: &mut impl FnMut(LockFact)) {
-        if let LogChange::Entries(change) = record {
-            Raft::facts_of(change, &mut |fact| emit(LockFact::Logged { fact }));
-        }
+    fn facts_of(record: &LogChange<Command>, emit: &mut impl FnMut(LockFact)) {
+        on_raft::facts_of(record, emit);
     }
 
-    fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Swap>) -> Result<(), NotDurable> {
+    fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Command>) -> Result<(), NotDurable> {
         match message {
             Message::Log(message) => disk.check_durable(message, from, to),
             Message::Read { .. } | Message::Swap(_) | Message::Register { .. } => Ok(()),
         }
     }
 
-    fn is_small(&self, disk: &Log<Swap>) -> bool {
+    fn is_small(&self, disk: &Log<Command>) -> bool {
         disk.raft().term.0 <= 1 && disk.raft().last_index().0 <= 3
     }
 
-    fn held(&self, _: &Log<Swap>) -> Vec<String> {
+    fn held(&self, _: &Log<Command>) -> Vec<String> {
         self.server.iter().flat_map(|server| server.registers().held()).collect()
     }
 
@@ -232,8 +214,7 @@ impl Locking for CompareAndSwap {
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {
-        let of_raft = config.raft.bugs.counts().into_iter().map(|count| count.of_part("raft"));
-        config.bugs.counts().into_iter().chain(of_raft).collect()
+        config.bugs.counts()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
@@ -250,8 +231,7 @@ impl Locking for CompareAndSwap {
             );
             return Err(("retry", why));
         }
-        Self::shared(config).check_servers(nodes)?;
-        hosted::check_config(&config.raft, config.servers)
+        Self::shared(config).check_servers(nodes)
     }
 
     fn needs(config: &Config) -> Need {
@@ -261,13 +241,8 @@ impl Locking for CompareAndSwap {
 
     /// The answer to a swap must arrive before the next one.
     fn deadlines(config: &Config) -> Vec<Deadline> {
-        let mut deadlines = hosted::deadlines(&config.raft);
-        deadlines.push(Deadline::of("retry", config.retry.min, 5, 4));
-        deadlines.push(Deadline {
-            delay: config.retry.max * 2,
-            ..Deadline::of("renew_deadline", config.renew_deadline, 5, 4)
-        });
-        deadlines
+        let renewal = Deadline::of("renew_deadline", config.renew_deadline, 5, 4);
+        vec![Deadline::of("retry", config.retry.min, 5, 4), Deadline { delay: config.retry.max * 2, ..renewal }]
     }
 
     fn time_to_live(config: &Config) -> Nanos {

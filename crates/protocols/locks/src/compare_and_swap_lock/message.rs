@@ -1,8 +1,10 @@
 //! The messages.
 
+use crate::compare_and_swap_lock::Registers;
 use crate::families::mutual_exclusion::{Lock, Owner};
 use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
+use splitbrain_core::node::debug_is_inner;
 use std::fmt;
 
 /// A change of a register, which succeeds only if nobody else has changed it.
@@ -20,11 +22,22 @@ pub struct Swap {
     pub outdated: bool,
 }
 
+/// A command in the log.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum Command {
+    /// Changes a register.
+    Swap(Swap),
+    /// A snapshot: replaces all registers.
+    Restore(Registers),
+}
+
+debug_is_inner!(Command: Swap, Restore);
+
 /// A message of the protocol.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Message {
     /// Between the lock servers: replicates the swaps.
-    Log(LogMessage<Swap>),
+    Log(LogMessage<Command>),
     /// Client to server: reads a register.
     Read {
         /// The lock.

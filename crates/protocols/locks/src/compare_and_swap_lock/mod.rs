@@ -42,5 +42,5 @@ mod server;
 pub use bugs::Bug;
 pub use config::Config;
 pub use locking::{CompareAndSwap, CompareAndSwapLock, Timer};
-pub use message::{Message, Swap};
+pub use message::{Command, Message, Swap};
 pub use server::{Register, Registers};

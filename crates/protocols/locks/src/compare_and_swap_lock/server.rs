@@ -1,9 +1,9 @@
 //! The lock servers: replicas of the registers.
 
-use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Swap};
+use crate::compare_and_swap_lock::{Bug, Command, CompareAndSwap, Message, Swap};
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Locking};
-use splitbrain_consensus::hosted::{LogMessage, Next, Replica};
+use splitbrain_consensus::hosted::{Log, LogMessage, Next, Replica};
 use splitbrain_consensus::raft::Timer;
 use splitbrain_core::node::{NodeId, Revision, SortedMap};
 
@@ -70,13 +70,18 @@ impl Server {
         &self.registers
     }
 
-    pub(super) fn on_log(&mut self, from: NodeId, message: LogMessage<Swap>, cx: Cx<'_, '_, CompareAndSwap>) {
+    pub(super) fn on_log(&mut self, from: NodeId, message: LogMessage<Command>, cx: Cx<'_, '_, CompareAndSwap>) {
         self.replica.on_message((), from, message, cx);
         self.execute(cx);
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: Cx<'_, '_, CompareAndSwap>) {
         self.replica.on_timer((), timer, cx);
+        self.execute(cx);
+    }
+
+    pub(super) fn on_synced(&mut self, durable: &Log<Command>, cx: Cx<'_, '_, CompareAndSwap>) {
+        self.replica.on_synced((), durable, cx);
         self.execute(cx);
     }
 
@@ -96,7 +101,7 @@ impl Server {
             Message::Swap(swap) => {
                 self.proposed.push(swap.clone());
                 let life = cx.stable().life;
-                self.replica.append((), life, swap, cx);
+                self.replica.append((), life, Command::Swap(swap), cx);
                 self.execute(cx);
             }
             Message::Log(_) | Message::Register { .. } => {}
@@ -109,15 +114,23 @@ impl Server {
             self.proposed.clear();
         }
         while let Some(next) = self.replica.next((), cx) {
-            let Next::Execute(swap) = next else { continue };
-            self.proposed.retain(|proposed| *proposed != *swap);
-            let version = self.registers.register(swap.lock).version;
-            if version == swap.expected || cx.config().bugs.makes(Bug::VersionNotChecked) {
-                self.registers.change(&swap, &mut |fact| cx.fact(fact));
+            let Next::Execute(command) = next else { continue };
+            match &*command {
+                Command::Swap(swap) => self.swap(swap, cx),
+                Command::Restore(registers) => self.registers.clone_from(registers),
             }
-            if self.replica.leads() {
-                self.answer(swap.lock, swap.by, cx);
-            }
+        }
+        self.replica.compact((), cx, || Command::Restore(self.registers.clone()));
+    }
+
+    fn swap(&mut self, swap: &Swap, cx: Cx<'_, '_, CompareAndSwap>) {
+        self.proposed.retain(|proposed| proposed != swap);
+        let version = self.registers.register(swap.lock).version;
+        if version == swap.expected || cx.config().bugs.makes(Bug::VersionNotChecked) {
+            self.registers.change(swap, &mut |fact| cx.fact(fact));
+        }
+        if self.replica.leads() {
+            self.answer(swap.lock, swap.by, cx);
         }
     }
 

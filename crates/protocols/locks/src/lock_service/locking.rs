@@ -5,17 +5,17 @@ use crate::lock_service::client::Attempt;
 use crate::lock_service::server::Server;
 use crate::lock_service::session::Connection;
 use crate::lock_service::{Command, Config, Message, Session, bugs};
+use crate::parts::critical_section::on_raft::{self, OnRaft};
 use crate::parts::critical_section::{
-    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
+    Cx, Event, LockUser, Locking, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
-use splitbrain_consensus::hosted::{self, HostsLog, Log, LogChange, LogMessage};
-use splitbrain_consensus::raft::{self, Raft};
+use splitbrain_consensus::hosted::{Log, LogChange, LogMessage};
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, Revision, SortedMap,
+    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, NodeId, NotDurable, PlantedBug, Revision,
+    SortedMap,
 };
-use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
@@ -83,33 +83,14 @@ impl Timer {
     }
 }
 
-impl HostsLog for LockService {
-    type Group = ();
+impl OnRaft for Sessions {
     type Command = Command;
 
-    fn log_config(config: &Config) -> &raft::Config {
-        &config.raft
+    fn log_message(message: LogMessage<Command>) -> Message {
+        Message::Log(message)
     }
-    fn replicas(config: &Config, _: u32) -> u32 {
-        config.servers
-    }
-    fn log((): (), disk: &Disk<Log<Command>>) -> &Log<Command> {
-        &disk.lock
-    }
-    fn log_mut((): (), disk: &mut Disk<Log<Command>>) -> &mut Log<Command> {
-        &mut disk.lock
-    }
-    fn log_message((): (), message: LogMessage<Command>) -> Sent<Message> {
-        Sent::Lock(Message::Log(message))
-    }
-    fn log_timer((): (), timer: raft::Timer) -> At<Timer> {
-        At::Lock(Timer::Raft(timer))
-    }
-    fn log_record((): (), change: LogChange<Command>) -> Record<Self> {
-        Change::Lock(change)
-    }
-    fn log_fact((): (), fact: LogFact) -> Option<LockFact> {
-        Some(LockFact::Logged { fact })
+    fn log_timer(timer: raft::Timer) -> Timer {
+        Timer::Raft(timer)
     }
 }
 
@@ -144,14 +125,12 @@ impl Locking for Sessions {
     type Message = Message;
     type Timer = Timer;
 
-    /// The servers elect a leader, and a client tries each of them. A single server has no rival in its election.
+    /// The servers elect a leader, and a client tries each of them.
     fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
-        let election = if config.servers == 1 {
-            config.raft.election_timeout.max + delays.sync_max * 4
-        } else {
-            Raft::recovery_bound(&config.raft, config.servers, delays)
-        };
-        election + config.retry * u64::from(config.servers)
+        on_raft::election_time(&config.raft, config.servers, delays) + config.retry * u64::from(config.servers)
+    }
+    fn raft(config: &Config) -> Option<&raft::Config> {
+        Some(&config.raft)
     }
     fn unused_options(_: &Config) -> Vec<(&'static str, &'static str)> {
         let why = "clients read the leader's tree, and not through Raft";
@@ -226,6 +205,12 @@ impl Locking for Sessions {
         None
     }
 
+    fn on_synced(&mut self, durable: &Log<Command>, cx: Cx<'_, '_, Self>) {
+        if let Some(server) = &mut self.server {
+            server.on_synced(durable, cx);
+        }
+    }
+
     fn acquire(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
         self.begin(owner, lock, cx);
     }
@@ -239,11 +224,8 @@ impl Locking for Sessions {
         self.is_safe(owner)
     }
 
-    /// A command has no effect before it is committed. The servers emit its facts when they execute it.
     fn facts_of(record: &LogChange<Command>, emit: &mut impl FnMut(LockFact)) {
-        if let LogChange::Entries(change) = record {
-            Raft::facts_of(change, &mut |fact| emit(LockFact::Logged { fact }));
-        }
+        on_raft::facts_of(record, emit);
     }
 
     fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Command>) -> Result<(), NotDurable> {
@@ -301,8 +283,7 @@ impl Locking for Sessions {
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {
-        let of_raft = config.raft.bugs.counts().into_iter().map(|count| count.of_part("raft"));
-        config.bugs.counts().into_iter().chain(of_raft).collect()
+        config.bugs.counts()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
@@ -311,8 +292,7 @@ impl Locking for Sessions {
         if config.keep_alive() == Nanos::ZERO {
             return Err(("session_timeout", format!("{} is too short: expected at least 3ns", config.session_timeout)));
         }
-        Self::shared(config).check_servers(nodes)?;
-        hosted::check_config(&config.raft, config.servers)
+        Self::shared(config).check_servers(nodes)
     }
 
     fn needs(config: &Config) -> Need {
@@ -322,9 +302,7 @@ impl Locking for Sessions {
 
     /// The answer to a keep-alive must arrive before the next one.
     fn deadlines(config: &Config) -> Vec<Deadline> {
-        let mut deadlines = hosted::deadlines(&config.raft);
-        deadlines.push(Deadline::of("session_timeout", config.keep_alive(), 5, 4));
-        deadlines
+        vec![Deadline::of("session_timeout", config.keep_alive(), 5, 4)]
     }
 
     /// A session ends after its timeout, and its lock is free after the lock delay.

@@ -1,6 +1,7 @@
 //! The messages, and the commands in the log of the service.
 
 use crate::families::mutual_exclusion::{Lock, Owner, Session};
+use crate::lock_service::Tree;
 use splitbrain_consensus::hosted::LogMessage;
 use splitbrain_core::kinds_of;
 use std::fmt;
@@ -45,6 +46,8 @@ pub enum Command {
         /// The number of the node.
         place: u64,
     },
+    /// A snapshot: replaces all sessions and queues.
+    Restore(Box<Tree>),
 }
 
 /// A message of the protocol.
@@ -141,6 +144,6 @@ impl fmt::Debug for Message {
 /// Returns the kinds of messages as a trace names them.
 pub(crate) fn message_kinds() -> Vec<&'static str> {
     let own = kinds_of!(Message: KeepAlive Alive Expired Created List Nodes Exists Gone Deleted; Log Ask);
-    let asked = kinds_of!(Command: Open Expire Create Delete Free);
+    let asked = kinds_of!(Command: Open Expire Create Delete Free; Restore);
     [own, asked, splitbrain_consensus::kinds_of_raft()].concat()
 }

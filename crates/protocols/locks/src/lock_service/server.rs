@@ -4,7 +4,7 @@ use crate::families::mutual_exclusion::{Lessee, Lock, LockFact, Owner};
 use crate::lock_service::tree::Removed;
 use crate::lock_service::{Bug, Command, Message, Session, Sessions, Timer, Tree};
 use crate::parts::critical_section::{Cx, Locking};
-use splitbrain_consensus::hosted::{LogMessage, Next, Replica};
+use splitbrain_consensus::hosted::{Log, LogMessage, Next, Replica};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
 
@@ -46,6 +46,11 @@ impl Server {
 
     pub(super) fn on_raft_timer(&mut self, timer: raft::Timer, cx: Cx<'_, '_, Sessions>) {
         self.replica.on_timer((), timer, cx);
+        self.go_on(cx);
+    }
+
+    pub(super) fn on_synced(&mut self, durable: &Log<Command>, cx: Cx<'_, '_, Sessions>) {
+        self.replica.on_synced((), durable, cx);
         self.go_on(cx);
     }
 
@@ -148,6 +153,7 @@ impl Server {
                 }
             }
         }
+        self.replica.compact((), cx, || Command::Restore(Box::new(self.tree.clone())));
         if !self.acts && self.replica.leads_up_to_date() {
             self.acts = true;
             self.take_over(cx);
@@ -192,7 +198,7 @@ impl Server {
                 None => {}
             },
             Command::Delete { owner, .. } => Sessions::tell(owner.node, Message::Deleted { owner }, cx),
-            Command::Free { .. } => {}
+            Command::Free { .. } | Command::Restore(_) => {}
         }
     }
 

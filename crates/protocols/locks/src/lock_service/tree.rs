@@ -76,6 +76,10 @@ impl Tree {
             }
             Command::Free { lock, place } => self.remove(lock, place, bugs, emit).into_iter().collect(),
             Command::Expire { session } => self.expire(session, bugs, emit),
+            Command::Restore(ref snapshot) => {
+                self.clone_from(snapshot);
+                Vec::new()
+            }
         }
     }
 

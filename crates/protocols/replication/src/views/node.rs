@@ -22,6 +22,7 @@ impl<L: Layout> Node for ViewNode<L> {
     type Message = Message;
     type Timer = Timer;
     type View = Shown;
+    const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
         cx.write(Change::Life(cx.stable().life + 1));
@@ -60,6 +61,12 @@ impl<L: Layout> Node for ViewNode<L> {
             (ViewNode::ViewServer(server), Timer::Ping) => server.check(cx),
             (ViewNode::Server(server), Timer::Ping) => server.on_ping_timer(cx),
             (ViewNode::Server(_), Timer::Views(_)) => panic!("{} is not a view server", cx.id()),
+        }
+    }
+
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        if let ViewNode::ViewServer(server) = self {
+            server.on_synced(&durable.views, cx);
         }
     }
 
@@ -198,6 +205,7 @@ impl<L: Layout> Protocol for ViewNode<L> {
     fn harness(config: &L::Config, nodes: u32) -> Harness {
         let mut harness = Harness::default();
         harness.peers = vec![L::shared(config).servers(nodes).collect()];
+        L::raft(config).describe_machines(L::shared(config).view_servers, &mut harness);
         harness
     }
 

@@ -1,7 +1,7 @@
 //! The view service: it agrees on the views with Raft, and replaces a primary that is silent.
 
 use crate::views::{Cx, End, Layout, Message, Mistake, Successor, Timer, View, ViewNode};
-use splitbrain_consensus::hosted::{LogMessage, Next, Replica};
+use splitbrain_consensus::hosted::{Log, LogMessage, Next, Replica};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{LogFact, Term};
@@ -55,6 +55,11 @@ impl ViewServer {
 
     pub(super) fn on_log_timer<L: Layout>(&mut self, timer: raft::Timer, cx: Cx<'_, '_, L>) {
         self.replica.on_timer((), timer, cx);
+        self.execute(cx);
+    }
+
+    pub(super) fn on_synced<L: Layout>(&mut self, durable: &Log<View>, cx: Cx<'_, '_, L>) {
+        self.replica.on_synced((), durable, cx);
         self.execute(cx);
     }
 
@@ -128,14 +133,16 @@ impl ViewServer {
         self.execute(cx);
     }
 
+    /// Enters the committed views. A snapshot is just the latest of them.
     fn execute<L: Layout>(&mut self, cx: Cx<'_, '_, L>) {
         while let Some(next) = self.replica.next((), cx) {
             if let Next::Execute(view) = next
-                && view.number == self.view.number.next()
+                && view.number > self.view.number
             {
                 self.begin((*view).clone(), cx);
             }
         }
+        self.replica.compact((), cx, || self.view.clone());
     }
 
     fn begin<L: Layout>(&mut self, view: View, cx: Cx<'_, '_, L>) {

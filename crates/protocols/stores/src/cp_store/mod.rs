@@ -4,7 +4,7 @@
 //! refuses or stays silent. [`ap_store`](super::ap_store) makes the other choice, and has the same clients.
 //!
 //! **The papers.** Gilbert & Lynch 2002, section 3. Ongaro & Ousterhout 2014, section 8. The registers are the state
-//! machine of [`raft`](splitbrain_consensus::raft), which runs inside each node with all its options.
+//! machine of [`raft`](splitbrain_consensus::raft), which runs inside each node.
 //!
 //! **Messages.** Clients can use any node. A follower sends the request to its leader (`Forward`), which answers with
 //! `Result`. A client therefore gets an answer only if its own node is connected to a leader with a majority.

@@ -300,15 +300,14 @@ impl Protocol for CpStore {
         Some(described)
     }
 
-    fn harness(_: &Config, nodes: u32) -> Harness {
-        Leaders::elected(nodes).into()
+    fn harness(config: &Config, nodes: u32) -> Harness {
+        let mut harness = Harness::from(Leaders::elected(nodes));
+        config.raft.describe_machines(nodes, &mut harness);
+        harness
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        if config.raft.voters.is_some() || config.raft.membership.is_some() {
-            return Err(("raft", "every node is a voter: leave out `voters` and `membership`".to_owned()));
-        }
-        Raft::check_config(&config.raft, nodes).map_err(|(key, why)| ("raft", format!("`{key}`: {why}")))
+        hosted::check_config(&config.raft, nodes)
     }
 
     fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use splitbrain_consensus::raft::Reads;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Harness, Leaders, Nanos, Need, Node, NodeId, PlantedBug,
-    Protocol, Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Harness, Nanos, Need, Node, NodeId, PlantedBug, Protocol,
+    Span, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -246,7 +246,7 @@ impl Protocol for ModelStore {
     }
 
     fn harness(config: &Config, nodes: u32) -> Harness {
-        matches!(config.model, Model::LinearizableLog | Model::Sequential).then(|| Leaders::elected(nodes)).into()
+        if config.has_log() { CpStore::harness(&config.log, nodes) } else { Harness::default() }
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -7,7 +7,7 @@ use crate::replicated_commit::via_raft::site::Replica;
 use crate::replicated_commit::via_raft::storage::{
     COORDINATOR, Command, Group, GroupChange, group_of, part_of, site_of,
 };
-use crate::replicated_commit::{Bug, Change, Config, Message, ReplicatedCommit, Timer, View};
+use crate::replicated_commit::{Bug, Change, Config, Disk, Message, ReplicatedCommit, Timer, View};
 use splitbrain_consensus::hosted::{self, Next as InLog, Replica as LogReplica};
 use splitbrain_core::node::{Context, Deadline, NodeId, Revision, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
@@ -87,6 +87,14 @@ impl Member {
             Timer::Votes(txn) => self.on_votes_timeout(txn, cx),
             Timer::SiteDoubt(site, txn) => self.on_site_doubt(site, txn, cx),
             Timer::Ballot(_) | Timer::Doubt(_) => {}
+        }
+        self.settle(cx);
+    }
+
+    /// Tells each group which of its entries are durable.
+    pub(in crate::replicated_commit) fn on_synced(&mut self, durable: &Disk, cx: &mut Context<ReplicatedCommit>) {
+        for (group, durable) in (0..).zip(&durable.groups.logs) {
+            self.in_group(group, cx, |log, cx| log.on_synced(group, durable, cx));
         }
         self.settle(cx);
     }
@@ -258,7 +266,7 @@ pub(crate) fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static 
     if !(1..=SITES_MAX).contains(&config.sites) {
         return Err(("sites", format!("found {}, expected 1 to {SITES_MAX}", config.sites)));
     }
-    hosted::check_with_snapshots(&config.raft, nodes)
+    hosted::check_config(&config.raft, nodes)
 }
 
 /// Every group has the deadlines of Raft.

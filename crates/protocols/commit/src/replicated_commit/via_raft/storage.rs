@@ -71,7 +71,7 @@ pub enum Command {
 /// The durable state of all groups on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Groups {
-    logs: Vec<Log<Command>>,
+    pub(super) logs: Vec<Log<Command>>,
 }
 
 /// A record of the disk: one change of the groups' durable state.

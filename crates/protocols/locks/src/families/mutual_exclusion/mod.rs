@@ -33,6 +33,7 @@ mod oracle;
 mod replicas;
 mod servers;
 mod sessions;
+mod snapshots;
 mod story;
 mod terms;
 mod words;

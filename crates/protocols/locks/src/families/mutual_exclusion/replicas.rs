@@ -1,6 +1,7 @@
 //! The replicas of a lock service: their log, and the events that they derive from it.
 
 use crate::families::mutual_exclusion::invariants::place;
+use crate::families::mutual_exclusion::snapshots::{Snapshots, snapshot_in};
 use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
 use splitbrain_core::node::{Digest, NodeId, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
@@ -16,8 +17,9 @@ pub(super) struct Replicas {
     terms: SortedMap<NodeId, Term>,
     /// The hash of each event, in the order of the log.
     events: Vec<u64>,
-    /// The number of events that each server has executed since its last start.
+    /// The number of events that each server has executed since its last start, including those of its snapshot.
     executed: SortedMap<NodeId, usize>,
+    snapshots: Snapshots<usize>,
     /// The number of successful swaps of each lock's register.
     versions: SortedMap<Lock, u64>,
 }
@@ -30,6 +32,7 @@ impl Replicas {
             terms: SortedMap::new(),
             events: Vec::new(),
             executed: SortedMap::new(),
+            snapshots: Snapshots::default(),
             versions: SortedMap::new(),
         }
     }
@@ -53,6 +56,10 @@ impl Replicas {
         if let LogFact::Elected { term } = fact {
             self.terms.insert(server, term);
         }
+        if let Some(index) = snapshot_in(&fact) {
+            self.snapshots.store(server, index, self.executed_by(server));
+            self.load_snapshot(server);
+        }
         let result = self.check_log(&Observed::Fact(server, &fact), results);
         results.check(place::LOG_IS_SAFE, result);
     }
@@ -62,10 +69,17 @@ impl Replicas {
             return;
         }
 
-        // The server will execute its log again from the beginning.
-        self.executed.remove(&node);
+        // The server will execute its log again from its snapshot on.
+        self.load_snapshot(node);
         if let Err(evidence) = self.check_log(&Observed::Crashed(node), results) {
             results.check(place::LOG_IS_SAFE, Err(evidence));
+        }
+    }
+
+    fn load_snapshot(&mut self, server: NodeId) {
+        self.executed.remove(&server);
+        if let Some(executed) = self.snapshots.of(server) {
+            self.executed.insert(server, *executed);
         }
     }
 

@@ -1,6 +1,7 @@
 //! The locks as their servers have given them.
 
 use crate::families::mutual_exclusion::invariants::place;
+use crate::families::mutual_exclusion::snapshots::{Snapshots, snapshot_in};
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
@@ -13,6 +14,8 @@ pub(super) struct Servers {
     locks: SortedMap<(NodeId, Lock), Served>,
     /// Replicas: the last grant of each lock at any of them.
     latest: SortedMap<Lock, (Fence, Owner)>,
+    /// Replicas: the locks in each snapshot.
+    snapshots: Snapshots<Vec<(Lock, Served)>>,
     /// The clients that have been given a lock, until they leave it.
     entitled: SortedSet<Owner>,
     /// For each lock, the last client that has gone, and the one that was woken.
@@ -84,6 +87,12 @@ impl Servers {
                 let served = self.served(node, lock);
                 served.fence = served.fence.max(fence);
             }
+            LockFact::Logged { ref fact } => {
+                if let Some(index) = snapshot_in(fact) {
+                    self.snapshots.store(node, index, self.locks_of(node));
+                    self.load_snapshot(node);
+                }
+            }
             _ => {}
         }
     }
@@ -144,16 +153,30 @@ impl Servers {
         results.check(place::ONE_WAKE_UP, result);
     }
 
-    /// Forgets what a server knows. A replica starts again from an empty state.
+    fn locks_of(&self, node: NodeId) -> Vec<(Lock, Served)> {
+        let own = self.locks.iter().filter(|((server, _), _)| *server == node);
+        own.map(|((_, lock), served)| (*lock, served.clone())).collect()
+    }
+
+    /// Replaces what a server knows by its snapshot, or by an empty state.
+    fn load_snapshot(&mut self, node: NodeId) {
+        self.locks.retain(|(server, _), _| *server != node);
+        for (lock, served) in self.snapshots.of(node).into_iter().flatten() {
+            self.locks.insert((node, *lock), served.clone());
+        }
+    }
+
+    /// Forgets what a replica had only in memory.
     pub(super) fn restart(&mut self, node: NodeId) {
         if self.kind.replicated {
-            self.lose(node);
+            self.load_snapshot(node);
         }
     }
 
     /// Forgets what a server's disk may have lost.
     pub(super) fn lose(&mut self, node: NodeId) {
-        self.locks.retain(|(server, _), _| *server != node);
+        self.snapshots.lose(node);
+        self.load_snapshot(node);
     }
 
     /// Every lock must be released or expire, and nobody may be left in a queue.

@@ -5,6 +5,7 @@ use crate::parts::critical_section::{LockUser, Message, Timer};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use splitbrain_consensus::raft;
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Feature, FormerBehaviour, Leaders, Nanos, Need, NodeId, NotDurable,
     PlantedBug, Stable,
@@ -167,6 +168,11 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
         let _ = config;
         Vec::new()
     }
+    /// Returns the options of Raft if the servers run it. Its planted bugs and its deadlines then count too.
+    fn raft(config: &Self::Config) -> Option<&raft::Config> {
+        let _ = config;
+        None
+    }
     /// Returns the lock servers if one of them leads.
     fn leaders(config: &Self::Config) -> Option<Leaders> {
         Self::REPLICATED.then(|| Leaders::elected(Self::shared(config).servers))
@@ -182,6 +188,10 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     fn on_message(&mut self, from: NodeId, message: Self::Message, cx: Cx<'_, '_, Self>) -> Option<Event>;
     /// Handles a timer.
     fn on_timer(&mut self, timer: Self::Timer, cx: Cx<'_, '_, Self>) -> Option<Event>;
+    /// Handles the sync of lazy writes. `durable` is the data that a restart would find.
+    fn on_synced(&mut self, durable: &Self::Disk, cx: Cx<'_, '_, Self>) {
+        let _ = (durable, cx);
+    }
     /// Begins to acquire a lock for an owner on this node.
     fn acquire(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>);
     /// Ends the attempt of an owner, whether it holds the lock or not.

@@ -23,6 +23,7 @@
 mod keys;
 mod locking;
 mod node;
+pub(crate) mod on_raft;
 mod resource;
 mod search;
 mod state;

@@ -5,6 +5,7 @@ use crate::parts::critical_section::locking::Locking;
 use crate::parts::critical_section::resource::fact_of;
 use crate::parts::critical_section::{Change, Disk, LockUser, Message, ResourceMessage, Role, Stage, Timer, View};
 use serde_json::json;
+use splitbrain_consensus::{hosted, raft};
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Nanos, Need, Node, NodeId,
     NotDurable, Outcome, PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint,
@@ -19,6 +20,7 @@ impl<L: Locking> Node for LockUser<L> {
     type Message = Message<L::Message>;
     type Timer = Timer<L::Timer>;
     type View = View;
+    const NOTIFY_ON_SYNC: bool = true;
 
     fn start(cx: &mut Context<Self>) -> Self {
         cx.write(Change::Life(cx.stable().life + 1));
@@ -59,6 +61,10 @@ impl<L: Locking> Node for LockUser<L> {
             Timer::Work(number) => self.on_worked(number, cx),
             Timer::Answer(number) => self.on_no_answer(number, cx),
         }
+    }
+
+    fn on_synced(&mut self, durable: &Self::Stable, cx: &mut Context<Self>) {
+        self.locking.on_synced(&durable.lock, cx);
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
@@ -146,7 +152,11 @@ impl<L: Locking> Protocol for LockUser<L> {
     }
 
     fn bugs(config: &L::Config) -> Vec<BugCount> {
-        L::bugs(config)
+        let mut bugs = L::bugs(config);
+        if let Some(raft) = L::raft(config) {
+            bugs.extend(raft.bugs.counts().into_iter().map(|count| count.of_part("raft")));
+        }
+        bugs
     }
 
     fn mixed_configuration(config: &L::Config) -> Option<serde_json::Value> {
@@ -156,11 +166,19 @@ impl<L: Locking> Protocol for LockUser<L> {
     }
 
     fn harness(config: &L::Config, _: u32) -> Harness {
-        L::leaders(config).into()
+        let mut harness = Harness::from(L::leaders(config));
+        if let Some(raft) = L::raft(config) {
+            raft.describe_machines(L::shared(config).servers, &mut harness);
+        }
+        harness
     }
 
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        L::check_config(config, nodes)
+        L::check_config(config, nodes)?;
+        if let Some(raft) = L::raft(config) {
+            hosted::check_config(raft, L::shared(config).servers)?;
+        }
+        Ok(())
     }
 
     fn unused_options(config: &L::Config) -> Vec<(&'static str, &'static str)> {
@@ -194,7 +212,8 @@ impl<L: Locking> Protocol for LockUser<L> {
     }
 
     fn deadlines(config: &L::Config, _: u32) -> Vec<Deadline> {
-        L::deadlines(config)
+        let of_raft = L::raft(config).map(hosted::deadlines).unwrap_or_default();
+        [of_raft, L::deadlines(config)].concat()
     }
 
     fn config_schema() -> Option<serde_json::Value> {
@@ -223,6 +242,10 @@ impl<L: Locking> Protocol for LockUser<L> {
     /// A client that repeats its request at other nodes has several places in the queue, so a round can take four times
     /// as long. If others can overtake a client, it also needs luck: about one in a thousand waits longer than that.
     fn steady_bound(config: &L::Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        // Transfers of the leadership can delay a client again and again.
+        if !L::raft(config).is_none_or(raft::Config::keeps_leaders) {
+            return None;
+        }
         let bad_luck = if L::IS_FAIR { 1 } else { 3 };
         Some(round::<L>(config, delays) * 4 * bad_luck + delays.refusal_max)
     }
@@ -230,6 +253,9 @@ impl<L: Locking> Protocol for LockUser<L> {
     /// Some client finishes in every turn, so on average each waits for one turn of all others, in whatever order
     /// (Little's law).
     fn average_bound(config: &L::Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        if !L::raft(config).is_none_or(raft::Config::keeps_leaders) {
+            return None;
+        }
         Some(round::<L>(config, delays))
     }
 
