@@ -1,4 +1,4 @@
-//! A map and a set that compile to little code, and a wrapper for caches.
+//! A hash map and a hash set that hide their order, and a wrapper for caches.
 //!
 //! Each type of B-tree adds about 7 kB of machine code that takes a sixth of a second to optimise. Use B-trees for
 //! ranges of keys, and these elsewhere.
@@ -6,7 +6,6 @@
 mod cached;
 mod lookup;
 mod lookup_set;
-mod places;
 
 pub use cached::Cached;
 pub use lookup::Lookup;
