@@ -8,37 +8,14 @@
 
 use std::borrow::Cow;
 use std::fmt::Write;
-use std::ops::RangeInclusive;
-
-/// The characters of the general category Cf (Unicode 16), and U+2028, U+2029, U+FFFE and U+FFFF. Control characters
-/// (Cc) are missing because the standard library recognises them.
-const INVISIBLE: [RangeInclusive<char>; 21] = [
-    '\u{ad}'..='\u{ad}',
-    '\u{600}'..='\u{605}',
-    '\u{61c}'..='\u{61c}',
-    '\u{6dd}'..='\u{6dd}',
-    '\u{70f}'..='\u{70f}',
-    '\u{890}'..='\u{891}',
-    '\u{8e2}'..='\u{8e2}',
-    '\u{180e}'..='\u{180e}',
-    '\u{200b}'..='\u{200f}',
-    '\u{2028}'..='\u{202e}',
-    '\u{2060}'..='\u{206f}',
-    '\u{feff}'..='\u{feff}',
-    '\u{fff9}'..='\u{fffb}',
-    '\u{fffe}'..='\u{ffff}',
-    '\u{110bd}'..='\u{110bd}',
-    '\u{110cd}'..='\u{110cd}',
-    '\u{13430}'..='\u{1343f}',
-    '\u{1bca0}'..='\u{1bca3}',
-    '\u{1d173}'..='\u{1d17a}',
-    '\u{e0001}'..='\u{e0001}',
-    '\u{e0020}'..='\u{e007f}',
-];
+use unicode_general_category::{GeneralCategory, get_general_category};
 
 /// Returns whether a character must be escaped.
 fn is_unsafe(c: char) -> bool {
-    c.is_control() || (!c.is_ascii() && INVISIBLE.iter().any(|range| range.contains(&c)))
+    use GeneralCategory::{Control, Format, LineSeparator, ParagraphSeparator};
+
+    let is_forbidden_in_xml = matches!(c, '\u{fffe}' | '\u{ffff}');
+    is_forbidden_in_xml || matches!(get_general_category(c), Control | Format | LineSeparator | ParagraphSeparator)
 }
 
 /// Escapes text that belongs on a single line, such as a name or a message. Line feeds and tabs are escaped too, for
@@ -119,12 +96,5 @@ mod tests {
     #[test]
     fn a_line_of_a_report_stays_one() {
         assert_eq!(joined(["a\nverdict    pass", "b"]), "a\\nverdict    pass\nb\n");
-    }
-
-    #[test]
-    fn the_table_is_in_order() {
-        for pair in INVISIBLE.windows(2) {
-            assert!(pair[0].end() < pair[1].start(), "{pair:?}");
-        }
     }
 }
