@@ -15,8 +15,8 @@ pub use crate::v1::metric::Metric;
 pub use splitbrain_experiment::{
     Axis, Bound, ChartKind, ChartPoint, Claim, Control, ControlFinding, Direction, Drawn, DrawnNodes, Estimate,
     Evidence, Expectation, Finding, Identity, Law, LawLine, MetricInfo, Multiple, POINTS_MAX, PointAt, Sample, Series,
-    Statistic, Truth, Unit, are_equal, caveats_of, estimate, general_metrics, is_lower_bound, may_differ, quantile,
-    schema, value_of,
+    Statistic, Truth, Unit, are_equal, caveats_of, estimate, general_metrics, is_lower_bound, may_differ, schema,
+    value_of,
 };
 
 /// Profiles: how much of each kind of fault a protocol tolerates, measured without an experiment file.

@@ -7,6 +7,7 @@ pub mod interned;
 #[doc(hidden)]
 pub mod marks;
 pub mod node;
+pub mod percentile;
 pub mod spec;
 #[doc(hidden)]
 pub mod text;

@@ -2,6 +2,7 @@
 
 use crate::file::Statistic;
 use crate::interval::{RUNS_FOR_A_MEAN, of_ratio, of_share, outside_the_median};
+use splitbrain_core::percentile;
 use splitbrain_core::spec::measure::Sample;
 
 /// The value that represents the samples of a point. The interval shows where it would lie with more seeds.
@@ -80,7 +81,7 @@ fn combined(samples: &[Sample], statistic: Statistic) -> Option<f64> {
         samples.iter().filter(|sample| is_amount(sample)).map(|sample| parts(*sample).0).collect();
     amounts.sort_unstable();
     match statistic {
-        Statistic::Median if !amounts.is_empty() => quantile(&amounts, 50).map(|middle| middle as f64),
+        Statistic::Median if !amounts.is_empty() => percentile::of(&amounts, 50).map(|middle| middle as f64),
         Statistic::Max if !amounts.is_empty() => amounts.last().map(|most| *most as f64),
         Statistic::Median | Statistic::Max | Statistic::Mean => {
             let add =
@@ -123,12 +124,6 @@ fn of_median(samples: &[Sample]) -> Option<(f64, f64)> {
     let mut finished: Vec<u64> = finished.map(|sample| parts(*sample).0).collect();
     finished.sort_unstable();
     Some((all[outside] as f64, *finished.get(samples.len() - 1 - outside)? as f64))
-}
-
-/// Returns a percentile of sorted amounts by the nearest-rank method; `None` if there are no amounts.
-pub fn quantile(sorted: &[u64], percent: u64) -> Option<u64> {
-    let rank = (sorted.len() as u64 * percent).div_ceil(100).max(1);
-    sorted.get(rank as usize - 1).copied()
 }
 
 #[cfg(test)]

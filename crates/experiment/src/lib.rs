@@ -51,7 +51,7 @@ pub use caveat::{caveats, caveats_of};
 pub use claim::{Claim, Evidence, Truth};
 pub use control::{ControlFinding, controls};
 pub use defaults::{USUAL_SEEDS, has_order};
-pub use estimate::{Estimate, are_equal, estimate, is_lower_bound, may_differ, quantile, value_of};
+pub use estimate::{Estimate, are_equal, estimate, is_lower_bound, may_differ, value_of};
 pub use file::{
     Axis, ChartKind, Control, DrawnNodes, ExperimentFile, LawLine, Multiple, Plot, PointAt, Series, Statistic,
 };

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::percentile;
 use std::ops::Range;
 
 /// How a request ended.
@@ -348,7 +349,7 @@ pub struct Latencies {
 impl Latencies {
     /// Returns a percentile by the nearest-rank method; `None` without requests.
     pub fn percentile(&self, percent: u64) -> Option<Measurement> {
-        self.at_rank((self.count() * percent).div_ceil(100))
+        self.at_rank(percentile::rank(self.count(), percent))
     }
 
     /// Returns the mean; `None` without requests. A request without success has no latency and adds nothing, which

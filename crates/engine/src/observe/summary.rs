@@ -8,6 +8,7 @@ use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::Serialize;
 use splitbrain_core::node::{BugCount, Nanos, NodeId, serialised_as_text};
+use splitbrain_core::percentile;
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt;
 
@@ -175,8 +176,7 @@ pub struct ClientCount {
 impl ClientCount {
     /// Returns a percentile of the durations of completed operations, by the nearest-rank method.
     pub fn percentile(&self, percent: u64) -> Option<Nanos> {
-        let rank = (self.latencies.len() as u64 * percent).div_ceil(100).max(1);
-        self.latencies.get(rank as usize - 1).copied()
+        percentile::of(&self.latencies, percent)
     }
 }
 
@@ -197,7 +197,7 @@ impl DoubtTimes {
 
     /// Returns the median. For an even number of doubts, this is the lower of the two middle values.
     pub fn median(&self) -> Option<Nanos> {
-        self.times.get(self.times.len().saturating_sub(1) / 2).copied()
+        percentile::of(&self.times, 50)
     }
 
     /// Returns the longest duration.

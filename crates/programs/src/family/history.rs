@@ -8,6 +8,7 @@ use splitbrain_consistency::linearizable::translate::{self, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 use splitbrain_consistency::transactions::Model;
 use splitbrain_consistency::workloads::{Options, Workload as Checker};
+use splitbrain_core::percentile;
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::Event;
 use splitbrain_core::spec::history_check::HistoryCheck;
@@ -87,8 +88,8 @@ pub fn counted(events: &Events, config: &serde_json::Value) -> Vec<(&'static str
         ("stable latency in ms, p99", 99),
         ("stable latency in ms, maximum", 100),
     ];
-    for (name, percent) in quantiles.into_iter().filter(|_| !latencies.is_empty()) {
-        counted.push((name, latencies[(latencies.len() * percent / 100).min(latencies.len() - 1)] / 1_000_000));
+    for (name, percent) in quantiles {
+        counted.extend(percentile::of(latencies, percent).map(|latency| (name, latency / 1_000_000)));
     }
     counted
 }

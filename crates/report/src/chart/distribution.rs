@@ -7,6 +7,7 @@ use crate::chart::series::look_of;
 use crate::text::experiment::amounts::{bare, with_unit};
 use crate::text::experiment::dot::Plot;
 use crate::text::experiment::population::Population;
+use splitbrain_core::percentile;
 use splitbrain_experiment::ChartKind;
 
 /// The number of bars in a histogram.
@@ -62,9 +63,9 @@ fn cumulative(plot: &Plot<'_>, populations: &[(usize, Population)]) -> Picture {
             line.insert(0, (x.low, share));
         }
         // Marks at 25, 50 and 75 % distinguish the lines without colours.
-        let at = |percent: usize| {
-            let rank = (count as usize * percent).div_ceil(100).max(1) - 1;
-            values.get(rank).map(|value| (on_axis(*value), (rank + 1) as f64 / count))
+        let at = |percent: u64| {
+            let rank = percentile::rank(count as u64, percent);
+            values.get(rank as usize - 1).map(|value| (on_axis(*value), rank as f64 / count))
         };
         layers.splice(0..0, band(population, &x, log).map(|band| Layer::Band(band, colour)));
         layers.push(Layer::Line(line, colour, Stroke::Solid));

@@ -8,6 +8,7 @@ use splitbrain_consistency::linearizable::evidence::Evidence;
 use splitbrain_consistency::linearizable::turns::{CheckedHistory, Verdict};
 use splitbrain_consistency::workloads::{Report, Workload};
 use splitbrain_core::node::{Nanos, SortedMap};
+use splitbrain_core::percentile;
 use splitbrain_core::spec::escape;
 use splitbrain_scenario::VerdictKind;
 
@@ -69,7 +70,7 @@ pub fn findings(history: &History, name: &str, report: &Report) -> Checked {
     let counts: Vec<String> = report.counts.iter().map(|(name, count)| format!("{name}: {}", number(*count))).collect();
     lines.extend((!counts.is_empty()).then(|| format!("  {}", counts.join(", "))));
     let times = &report.visible_after;
-    let visible = times.last().map(|longest| [times[times.len() / 2], *longest]);
+    let visible = percentile::of(times, 50).zip(times.last()).map(|(median, longest)| [median, *longest]);
     if let Some([median, longest]) = visible.map(|times| times.map(|time| Nanos(time).rounded())) {
         lines.push(format!("  time until visible: median {median}, longest {longest}"));
     }

@@ -13,7 +13,7 @@ use splitbrain_experiment::ChartKind;
 /// The cell of a value that was not measured.
 const NOTHING: &str = "-";
 /// The percentiles of a distribution, with their headings.
-const PERCENTILES: [(usize, &str); 6] =
+const PERCENTILES: [(u64, &str); 6] =
     [(0, "lowest"), (10, "p10"), (50, "median"), (90, "p90"), (99, "p99"), (100, "highest")];
 /// The number of rows for the requests of a timeline. The JSON and the CSV have finer intervals.
 const TIMELINE_ROWS: u64 = 20;

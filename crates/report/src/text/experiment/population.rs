@@ -1,6 +1,7 @@
 //! The values behind a distribution.
 
 use crate::text::experiment::dot::Plot;
+use splitbrain_core::percentile;
 use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_experiment::{Sample, interval_of_ratio, value_of};
 
@@ -55,8 +56,9 @@ impl Population {
     }
 
     /// Returns the lowest value that a percentage of the members do not exceed; `None` if too many have no value.
-    pub fn percentile(&self, percent: usize) -> Option<f64> {
-        self.values.get((self.size * percent).div_ceil(100).max(1) - 1).copied()
+    pub fn percentile(&self, percent: u64) -> Option<f64> {
+        let rank = percentile::rank(self.size as u64, percent);
+        self.values.get(rank as usize - 1).copied()
     }
 
     /// Returns the interval of the share of the members up to a value. It counts runs, because their requests share a

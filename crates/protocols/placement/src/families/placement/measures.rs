@@ -2,6 +2,7 @@
 
 use crate::families::placement::{OwnershipSnapshot, Placement, ownership_snapshots};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::percentile;
 use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
 
 pub(super) const IMBALANCE: &str = "imbalance";
@@ -71,9 +72,8 @@ fn relative_load(ownership_snapshots: &[OwnershipSnapshot], nodes: u32, percent:
         let members = NodeId::all(nodes).filter(|node| ownership_snapshot.outside.binary_search(node).is_err());
         let mut loads: Vec<u64> = members.map(|node| of_nodes[node.index()]).collect();
         loads.sort_unstable();
-        if !loads.is_empty() {
-            let rank = (loads.len() * percent).div_ceil(100);
-            part += loads[rank - 1] * loads.len() as u64;
+        if let Some(load) = percentile::of(&loads, percent as u64) {
+            part += load * loads.len() as u64;
             whole += loads.iter().sum::<u64>();
         }
     }
