@@ -18,7 +18,7 @@ fn the_same_run_is_the_same_to_the_byte() {
 #[test]
 fn the_report_says_how_to_repeat() {
     let ran = splitbrain(&["run", LEADER_CRASH, "--seed", "42", "--set", "about=it's \"here\""]);
-    let command = r#"splitbrain run scenarios/raft/leader-crash.json --seed 42 --set 'about=it'\''s "here"'"#;
+    let command = r#"splitbrain run scenarios/raft/leader-crash.json --seed 42 --set "about=it's \"here\"""#;
     assert_eq!(ran.out.lines().last(), Some(format!("repeat     {command}").as_str()));
     // This also applies if the command tried several seeds, and if the run failed.
     let found = splitbrain(&["run", TWO_LEADERS]);

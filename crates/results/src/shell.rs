@@ -30,12 +30,13 @@ pub fn quoted_path(path: &str) -> String {
 /// Quotes a word for the shell. Characters that would be escaped when printed are written as `$'…'`, which the shell
 /// converts back.
 pub fn quoted(word: &str) -> String {
+    // `shlex` would also quote `nodes=5` and `5%`, which mean nothing to a shell in an argument.
     let plain = |c: char| c.is_alphanumeric() || "-_./=:,+@%".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
         return word.to_owned();
     }
     if matches!(escape::line(word), Cow::Borrowed(_)) {
-        return format!("'{}'", word.replace('\'', r"'\''"));
+        return shlex::try_quote(word).expect("a null byte is a control character").into_owned();
     }
     let byte = |byte: u8| match byte {
         b'\'' | b'\\' => format!("\\{}", char::from(byte)),
