@@ -31,7 +31,7 @@ pub(crate) fn run(catalog: &Catalog, args: &BugsArgs, quiet: bool) -> Result<u8,
     let pool = workers(args.jobs)?;
     let listening = listen();
     if !args.json {
-        print(&joined([if args.csv { csv(None) } else { head() }]))?;
+        print(&if args.csv { csv(None) } else { joined([head()]) })?;
     }
 
     let (mut rows, mut progress) = (Vec::new(), Progress::new(quiet));
@@ -43,7 +43,7 @@ pub(crate) fn run(catalog: &Catalog, args: &BugsArgs, quiet: bool) -> Result<u8,
             break;
         }
         if args.csv {
-            progress.hidden(|| print_data(&format!("{}\n", csv(Some(&row)))))?;
+            progress.hidden(|| print_data(&csv(Some(&row))))?;
         } else if !args.json {
             progress.hidden(|| print(&joined([line(&row)])))?;
         }

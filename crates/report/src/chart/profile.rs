@@ -9,8 +9,8 @@ use crate::chart::files::{Files, painted};
 use crate::chart::picture::{Entry, Layer, Panel, Picture, Ruler, Texts};
 use crate::chart::scale::{linear, logarithm, percent, short, whole};
 use crate::chart::series::{self, Series, in_legend};
+use crate::files::csv::Csv;
 use crate::files::json::ENGINE;
-use crate::files::measured::field;
 use crate::text::experiment::caption::{clusters, losses, transport_of};
 use crate::text::experiment::dot::Dot;
 use crate::text::profiled::{command, method, repeat};
@@ -202,24 +202,26 @@ fn panel(profile: &Profile, stress: Stress, gauge: Gauge, x: &Ruler) -> Panel {
 
 /// Writes one line for each point and gauge. Times are in milliseconds, and shares are between 0 and 1.
 fn csv(profile: &Profile) -> String {
-    let mut text =
-        "scenario,fault,level,metric,samples,value,low,high,lower_bound,worst,worst_seed,command\n".to_owned();
+    let columns = "scenario,fault,level,metric,samples,value,low,high,lower_bound,worst,worst_seed,command";
+    let mut table = Csv::new(columns.split(','));
     for point in &profile.points {
-        let name = field(&profile.subjects[point.subject].name);
+        let level = point.level.to_string();
         for gauge in Gauge::ALL {
-            text += &format!("{name},{},{},{},", point.stress.name(), point.level, gauge.name());
-            let Some(((found, dot), (run, worst))) =
-                point.estimate(gauge).zip(dot(point, gauge)).zip(point.worst(gauge))
+            let place = [profile.subjects[point.subject].name.as_str(), point.stress.name(), &level, gauge.name()];
+            let (Some(found), Some(dot), Some((run, worst))) =
+                (point.estimate(gauge), dot(point, gauge), point.worst(gauge))
             else {
-                text += "0,,,,,,,\n";
+                table.row(place.into_iter().chain(["0"]).chain([""; 7]));
                 continue;
             };
+
             let cell = |value: f64| number(shown(gauge, value));
             let [low, high] =
                 [found.interval.0, found.interval.1].map(|end| if found.sure { cell(end) } else { String::new() });
-            text += &format!("{},{},{low},{high},{},", found.samples, cell(found.value), dot.is_lower_bound);
-            text += &format!("{},{},{}\n", cell(worst), run.seed, field(&repeat(profile, point, run)));
+            let estimate = [found.samples.to_string(), cell(found.value), low, high, dot.is_lower_bound.to_string()];
+            let worst = [cell(worst), run.seed.to_string(), repeat(profile, point, run)];
+            table.row(place.into_iter().chain(estimate.iter().chain(&worst).map(String::as_str)));
         }
     }
-    text
+    table.finish()
 }

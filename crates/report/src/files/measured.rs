@@ -1,7 +1,7 @@
 //! Formats the measurements of single runs as CSV and JSON lines.
 
+use crate::files::csv::Csv;
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape;
 use splitbrain_search::measured::Measured;
 
 /// The columns of each run, after the scenario and its varied settings. Times are in nanoseconds.
@@ -40,7 +40,7 @@ fn cells(run: &Measured) -> [Value; COLUMNS.len()] {
 /// Returns the names of the columns as CSV. `set` contains the overrides that vary, as `path=value`.
 pub fn csv_head(set: &[String]) -> String {
     let paths = set.iter().map(|change| change.split('=').next().unwrap_or_default());
-    row(["scenario"].into_iter().chain(paths).chain(COLUMNS))
+    Csv::new(["scenario"].into_iter().chain(paths).chain(COLUMNS)).finish()
 }
 
 /// Formats a run as CSV. A missing value is an empty field.
@@ -51,7 +51,7 @@ pub fn csv_row(scenario: &str, set: &[String], run: &Measured) -> String {
         Value::String(text) => text,
         other => other.to_string(),
     };
-    row([scenario.to_owned()].into_iter().chain(values).chain(cells(run).map(text)))
+    Csv::new([scenario.to_owned()].into_iter().chain(values).chain(cells(run).map(text))).finish()
 }
 
 /// Formats a run as a line of JSON.
@@ -65,34 +65,4 @@ pub fn json_line(scenario: &str, set: &[String], run: &Measured) -> String {
         line[name] = value;
     }
     format!("{line}\n")
-}
-
-fn row(cells: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    let cells: Vec<String> = cells.into_iter().map(|cell| field(cell.as_ref())).collect();
-    format!("{}\n", cells.join(","))
-}
-
-/// Formats a text as a CSV field on one line. Adds quotes if the text contains a separator or quotes.
-///
-/// A spreadsheet would evaluate a text that begins like a formula, even in quotes. Such a text gets an apostrophe in
-/// front. Numbers with a sign stay numbers.
-pub fn field(text: &str) -> String {
-    let mut text = escape::line(text).into_owned();
-    let is_number = text.parse::<f64>().is_ok_and(f64::is_finite) && !text.starts_with('+');
-    if text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']) && !is_number {
-        text.insert(0, '\'');
-    }
-    if text.contains([',', ';', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::field;
-
-    #[test]
-    fn text_stays_text_and_numbers_stay_numbers() {
-        let cells = ["=1+1", "+A1", "-2ms", "@SUM(A1)", " =1", "=1,2", "a;=1", "-inf"].map(field);
-        assert_eq!(cells, ["'=1+1", "'+A1", "'-2ms", "'@SUM(A1)", "' =1", "\"'=1,2\"", "\"a;=1\"", "'-inf"]);
-        assert_eq!(["-2", "-0.5", "a=b", "3"].map(field), ["-2", "-0.5", "a=b", "3"]);
-    }
 }

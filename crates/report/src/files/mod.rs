@@ -1,5 +1,6 @@
 //! Formats that programs read: JSON, CSV, JUnit, scenarios, failure files, and traces for other viewers.
 
+pub mod csv;
 pub mod export;
 pub mod failure;
 pub mod json;

@@ -1,5 +1,7 @@
 //! Reports how quickly the default hunt finds planted bugs, as text and CSV.
 
+use crate::files::csv::Csv;
+
 /// What the hunts for a bug have shown.
 #[derive(Clone, Debug)]
 pub struct Row {
@@ -54,7 +56,8 @@ fn cells([protocol, bug, expected, seeds, without, steps, found_by]: [&str; 7]) 
 /// Formats the results for a bug as a line of CSV. Without a row, returns the names of the columns.
 pub fn csv(row: Option<&Row>) -> String {
     let Some(row) = row else {
-        return "protocol,bug,expected,found_by,median_seeds,seeds,median_seeds_without,seeds_without,steps".to_owned();
+        let columns = "protocol,bug,expected,found_by,median_seeds,seeds,median_seeds_without,seeds_without,steps";
+        return Csv::new(columns.split(',')).finish();
     };
     let number = |number: Option<u64>| number.map_or(String::new(), |number| number.to_string());
     let list = |seeds: &[Option<u64>]| seeds.iter().map(|seeds| number(*seeds)).collect::<Vec<_>>().join(" ");
@@ -70,7 +73,7 @@ pub fn csv(row: Option<&Row>) -> String {
         list(without),
         number(row.steps),
     ];
-    columns.map(|cell| crate::files::measured::field(&cell)).join(",")
+    Csv::new(columns).finish()
 }
 
 #[cfg(test)]

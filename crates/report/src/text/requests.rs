@@ -1,11 +1,10 @@
 //! Reports the table of a run's requests: as CSV, and its figures as text and JSON.
 
-use crate::files::measured::field;
+use crate::files::csv::Csv;
 use crate::text::table::{count, number};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, SortedSet};
 use splitbrain_engine::observe::requests::{Latencies, Measurement, Request, Requests, Share};
-use std::fmt::Write;
 
 /// The percentiles that reports show.
 const PERCENTILES: [(&str, u64); 4] = [("p50", 50), ("p90", 90), ("p99", 99), ("max", 100)];
@@ -15,16 +14,16 @@ pub fn csv(requests: &Requests, zones: &[String]) -> String {
     let mut rows: Vec<&Request> = requests.rows.iter().collect();
     rows.sort_by_key(|request| request.arrival);
 
-    let mut text =
-        format!("arrival_ns,end_ns,outcome,kind,needs,errors{}\n", if zones.is_empty() { "" } else { ",zone" });
+    let columns = ["arrival_ns", "end_ns", "outcome", "kind", "needs", "errors", "zone"];
+    let count = if zones.is_empty() { columns.len() - 1 } else { columns.len() };
+    let mut table = Csv::new(&columns[..count]);
     for Request { arrival, end, outcome, kind, needs, errors, zone, .. } in rows {
-        let (outcome, kind, needs) = (outcome.word(), field(kind), needs.word());
-        let zone = zone.map(|entry| field(&zones[usize::from(entry)])).unwrap_or_default();
-        let comma = if zones.is_empty() { "" } else { "," };
-        writeln!(text, "{},{},{outcome},{kind},{needs},{errors}{comma}{zone}", arrival.0, end.0)
-            .expect("a string can grow");
+        let [arrival, end] = [arrival, end].map(|time| time.0.to_string());
+        let zone = zone.map_or("", |entry| &zones[usize::from(entry)]);
+        let fields: [&str; 7] = [&arrival, &end, outcome.word(), kind, needs.word(), &errors.to_string(), zone];
+        table.row(&fields[..count]);
     }
-    text
+    table.finish()
 }
 
 /// Formats a percentile of the latency.

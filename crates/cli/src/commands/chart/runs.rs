@@ -4,7 +4,7 @@ use crate::shared::chart_files::write_run;
 use crate::shared::output::Failure;
 use crate::shared::write::{Destination, Format, Kind, claim, write_files};
 use splitbrain_experiment::Experiment;
-use splitbrain_report::files::measured::field;
+use splitbrain_report::files::csv::Csv;
 use std::path::Path;
 
 /// One file for each point and seed, and `runs.csv`, whose first columns are those of the chart's CSV. A plot with
@@ -47,18 +47,17 @@ impl<'e> Plot<'e> {
 
     fn write(&self) -> Result<(), Failure> {
         let experiment = self.experiment;
-        let mut index = "name,x,y,seed,file\n".to_owned();
+        let mut index = Csv::new(["name", "x", "y", "seed", "file"]);
         for (point, files) in experiment.points.iter().zip(&self.runs) {
-            let place =
+            let [series, x, y] =
                 [&experiment.file.series[point.series].name, &experiment.xs[point.x].1, &experiment.ys[point.y].1];
-            let place = place.map(|text| field(text)).join(",");
 
             for (seed, file) in experiment.file.seeds.all().zip(files) {
                 write_run(file, experiment.scenario_of_run(point, seed).map_err(Failure::Bad)?)?;
                 let name = file.path().file_name().unwrap_or_default().display();
-                index += &format!("{place},{seed},{name}\n");
+                index.row([series, x, y, &seed.to_string(), &name.to_string()]);
             }
         }
-        write_files(&[self.index.data(&index)])
+        write_files(&[self.index.data(&index.finish())])
     }
 }

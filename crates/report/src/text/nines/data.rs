@@ -2,11 +2,10 @@
 
 use super::amounts::nines;
 use super::{Layout, command};
+use crate::files::csv::Csv;
 use crate::files::json::ENGINE;
-use crate::files::measured::field;
 use serde_json::{Value, json};
 use splitbrain_nines::{Durability, Interval, Method, Row, YEAR, ZoneLatency};
-use std::fmt::Write;
 use std::path::PathBuf;
 
 /// Returns all layouts under `layouts`. A single one also has its keys at the top.
@@ -63,26 +62,29 @@ fn data_loss(layout: &Layout, durability: &Durability) -> Value {
 
 /// Returns the numbers of the chart, one in each line.
 pub fn csv(layouts: &[Layout]) -> String {
-    let mut text = "layout,figure,part,value,low,high\n".to_owned();
+    let mut table = Csv::new(["layout", "figure", "part", "value", "low", "high"]);
     for Layout { name, nines, .. } in layouts {
-        let mut add = |figure: &str, part: &str, values: String| {
-            writeln!(text, "{},{figure},{},{values}", field(name), field(part)).expect("a string can grow");
+        let mut add = |figure: &str, part: &str, [value, low, high]: [String; 3]| {
+            table.row([name.as_str(), figure, part, &value, &low, &high]);
         };
-        let with_ends = |Interval { value, low, high }| format!("{value:e},{low:e},{high:e}");
+        let with_ends = |Interval { value, low, high }| [value, low, high].map(|number| format!("{number:e}"));
+        let alone = |value: String| [value, String::new(), String::new()];
 
         add("unavailability", "", with_ends(nines.unavailability));
-        add("textbook", "", format!("{:e},,", nines.textbook));
-        nines.rows.iter().for_each(|row| add("cause", &row.name, format!("{:e},,", row.unavailability)));
+        add("textbook", "", alone(format!("{:e}", nines.textbook)));
+        for row in &nines.rows {
+            add("cause", &row.name, alone(format!("{:e}", row.unavailability)));
+        }
         if let Some(durability) = &nines.durability {
             add("data_loss", "", with_ends(durability.loss_rate.map(Durability::in_a_year)));
         }
         for ZoneLatency { zone, median, p99 } in &nines.latencies {
             for (figure, found) in [("latency_p50_ms", median), ("latency_p99_ms", p99)] {
-                let millis = found.time.0 as f64 / 1e6;
-                let values = if found.is_lower_bound { format!(",{millis},") } else { format!("{millis},,") };
+                let millis = (found.time.0 as f64 / 1e6).to_string();
+                let values = if found.is_lower_bound { [String::new(), millis, String::new()] } else { alone(millis) };
                 add(figure, zone.as_deref().unwrap_or_default(), values);
             }
         }
     }
-    text
+    table.finish()
 }
