@@ -1,6 +1,6 @@
 //! A web page with many charts. It needs only their files, in the same folder.
 
-use crate::files::junit::escaped;
+use crate::files::markup::escaped;
 use crate::text::experiment::{Results, of_law};
 use splitbrain_experiment::{Expectation, Experiment};
 

@@ -9,7 +9,7 @@ use crate::chart::layout::{
 use crate::chart::picture::{
     BAND_OPACITY, Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler, Stroke, WARNING,
 };
-use crate::files::junit::escaped;
+use crate::files::markup::escaped;
 use plotters::coord::Shift;
 use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::prelude::*;

@@ -5,5 +5,7 @@ pub mod export;
 pub mod failure;
 pub mod json;
 pub mod junit;
+#[cfg(feature = "charts")]
+pub(crate) mod markup;
 pub mod measured;
 pub mod scenario;

@@ -2,7 +2,7 @@
 
 use super::{amount, anchor, dot, points, shown};
 use crate::chart::files::Files;
-use crate::files::junit::escaped;
+use crate::files::markup::escaped;
 use crate::text::profiled::{Limit, limits, method, repeat};
 use crate::text::table::count;
 use base64::Engine;
