@@ -104,7 +104,7 @@ fn links_do_not_work_again_while_another_cut_remains() {
 #[test]
 fn an_error_says_what_a_file_is_and_what_a_key_resembles() {
     let binary = splitbrain(&["run", &file("binary.yaml", b"\x7fELF\x02\x01\xff\xfe")]).err;
-    assert!(binary.contains("found binary data") && !binary.contains("ELF"), "{binary}");
+    assert!(binary.contains("found the byte 0xff, expected text") && !binary.contains("ELF"), "{binary}");
     assert!(run("hello world", &[]).err.contains("found text without any key"));
     assert!(run("{protocol: raft, duraton: 5s}", &[]).err.contains("did you mean `duration`?"));
 

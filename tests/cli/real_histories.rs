@@ -181,14 +181,17 @@ fn errors_may_follow_a_space_and_have_many_lines() {
 }
 
 #[test]
-fn foreign_bytes_are_read_and_stay_different() {
+fn another_encoding_is_an_error() {
     let log = [STALE.as_bytes(), b"Caused by: \xd5\xd2\xb2\xbb\n"].concat();
-    check(log, &[], 1, "read as Latin-1; the first is in line 7");
-    let history = |read: &[u8]| {
-        [b"[0 :invoke :write \"\xe4\"] [0 :ok :write nil] [0 :invoke :read nil] [0 :ok :read \"", read, b"\"]"].concat()
-    };
-    check(history(b"\xe4"), &[], 0, "holds");
-    check(history(b"\xf6"), &[], 1, "violated");
+    check(&log, &[], 2, ":7: found the byte 0xd5, expected text in UTF-8");
+    check(
+        ["\n".repeat(1 << 19).as_bytes(), STALE.as_bytes(), &[b'\n'; 1 << 20], b"\xe4 \n"].concat(),
+        &[],
+        2,
+        ":1572871: found",
+    );
+    check(STALE.replace('\n', "\r"), &[], 2, "found lines that end in CR");
+    check(Vec::from_iter(STALE.encode_utf16().flat_map(u16::to_le_bytes)), &[], 2, "with a byte order mark");
 }
 
 #[test]
@@ -208,7 +211,7 @@ fn every_format_may_be_saved_in_any_way() {
     check(awdit, &["--consistency", "causal"], 0, "awdit, 4 operations");
     check("w 0 0\nx 1 1\n", &[], 2, ":2: `x 1 1` is not a step");
     check(&gzip(STALE)[..30], &[], 2, "cannot be read");
-    check(b"\x28\xb5\x2f\xfd", &[], 2, "packed with zstd");
+    check(b"\x28\xb5\x2f\xfd", &[], 2, "convert or unpack the file");
 }
 
 #[test]

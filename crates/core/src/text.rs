@@ -1,109 +1,83 @@
-//! Converts files as editors and shells save them to UTF-8, without a byte order mark and with `\n` after each line.
+//! Reads text files as editors and shells save them: in UTF-8, or in UTF-16 with a byte order mark.
 
-/// Stands for a part of a UTF-16 file that is no character. It is not valid in UTF-8 either, so the caller finds it.
-const INVALID: u8 = 0xff;
+use encoding_rs_io::{DecodeReaderBytes, DecodeReaderBytesBuilder};
+use std::fmt;
+use std::io::Read;
 
-#[derive(Clone, Copy)]
-enum Encoding {
-    Utf8,
-    /// UTF-16, with the function that reads a code unit in its byte order.
-    Utf16(fn([u8; 2]) -> u16),
+/// A stream without its byte order mark, and in UTF-8 if that mark says UTF-16. Other bytes pass unchanged.
+pub type Decoded<R> = DecodeReaderBytes<R, Vec<u8>>;
+
+/// Wraps a stream. Pass its bytes to [`check_start`] and [`complete`].
+pub fn decoded<R: Read>(input: R) -> Decoded<R> {
+    DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(input)
 }
 
-/// Converts a stream block by block. Bytes that are not valid UTF-8 stay in the result.
-pub struct Decoder {
-    encoding: Encoding,
-    /// The number of bytes of the byte order mark that have not been skipped yet.
-    mark: usize,
-    /// The start of a character in UTF-16 whose end is in the next block.
-    unfinished: Vec<u8>,
-    follows_return: bool,
+/// The reason why bytes are not text.
+#[derive(Debug, PartialEq, Eq)]
+pub struct NotText {
+    /// The line of the byte, from 1.
+    pub line: u32,
+    byte: u8,
 }
 
-impl Decoder {
-    /// Detects the encoding from the start of a file, which must have four bytes unless the file is shorter.
-    ///
-    /// # Errors
-    /// Returns a message if the start shows that the file is not text in UTF-8 or UTF-16.
-    pub fn new(start: &[u8]) -> Result<Decoder, String> {
-        let (little, big) = (Encoding::Utf16(u16::from_le_bytes), Encoding::Utf16(u16::from_be_bytes));
-        let packed = |name: &str| Err(format!("the file is packed with {name}: unpack it first"));
-        let (encoding, mark) = match start {
-            [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => {
-                return Err("the file is in UTF-32: save it as UTF-8 or UTF-16".to_owned());
-            }
-            [0x1f, 0x8b, ..] => return packed("gzip"),
-            [0x28, 0xb5, 0x2f, 0xfd, ..] => return packed("zstd"),
-            [0xfd, b'7', b'z', b'X', ..] => return packed("xz"),
-            [b'B', b'Z', b'h', b'1'..=b'9', ..] => return packed("bzip2"),
-            [b'P', b'K', 3, 4, ..] => return packed("zip"),
-
-            [0xef, 0xbb, 0xbf, ..] => (Encoding::Utf8, 3),
-            [0xff, 0xfe, ..] => (little, 2),
-            [0xfe, 0xff, ..] => (big, 2),
-            // All our formats begin with ASCII, and none has a null byte.
-            [1..=255, 0, 1..=255, 0, ..] => (little, 0),
-            [0, 1..=255, 0, 1..=255, ..] => (big, 0),
-            _ => (Encoding::Utf8, 0),
-        };
-        Ok(Decoder { encoding, mark, unfinished: Vec::new(), follows_return: false })
-    }
-
-    /// Appends the text of the next block to `text`.
-    pub fn push(&mut self, block: &[u8], is_last: bool, text: &mut Vec<u8>) {
-        let skipped = self.mark.min(block.len());
-        self.mark -= skipped;
-        match self.encoding {
-            Encoding::Utf8 => self.push_lines(&block[skipped..], text),
-            Encoding::Utf16(unit) => {
-                let converted = self.utf16(&block[skipped..], unit, is_last);
-                self.push_lines(&converted, text);
-            }
-        }
-    }
-
-    fn utf16(&mut self, block: &[u8], unit: fn([u8; 2]) -> u16, is_last: bool) -> Vec<u8> {
-        self.unfinished.extend_from_slice(block);
-        let mut units: Vec<u16> = self.unfinished.as_chunks().0.iter().copied().map(unit).collect();
-        // The first half of a surrogate pair waits for the second.
-        units.pop_if(|last| !is_last && (0xd800..0xdc00).contains(last));
-        self.unfinished.drain(..2 * units.len());
-
-        let mut converted = Vec::with_capacity(units.len());
-        for decoded in char::decode_utf16(units) {
-            match decoded {
-                Ok(character) => converted.extend_from_slice(character.encode_utf8(&mut [0; 4]).as_bytes()),
-                Err(_) => converted.push(INVALID),
-            }
-        }
-        if is_last && !std::mem::take(&mut self.unfinished).is_empty() {
-            converted.push(INVALID);
-        }
-        converted
-    }
-
-    /// Appends bytes, with `\n` instead of `\r\n` and of a single `\r`.
-    fn push_lines(&mut self, bytes: &[u8], text: &mut Vec<u8>) {
-        if !self.follows_return && !bytes.contains(&b'\r') {
-            return text.extend_from_slice(bytes);
-        }
-        for &byte in bytes {
-            if byte != b'\n' || !self.follows_return {
-                text.push(if byte == b'\r' { b'\n' } else { byte });
-            }
-            self.follows_return = byte == b'\r';
-        }
+impl NotText {
+    fn at(bytes: &[u8], place: usize) -> Self {
+        let breaks = bytes[..place].iter().filter(|byte| **byte == b'\n').count();
+        NotText { line: breaks as u32 + 1, byte: bytes[place] }
     }
 }
 
-/// Converts a whole file. See [`Decoder`].
+impl fmt::Display for NotText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.byte == b'\r' {
+            return f.write_str("found lines that end in CR, expected LF or CRLF");
+        }
+        let expected = "text in UTF-8, or in UTF-16 with a byte order mark";
+        write!(f, "found the byte {:#04x}, expected {expected}: convert or unpack the file", self.byte)
+    }
+}
+
+/// Rejects the first block of a file that would be valid UTF-8 by accident.
 ///
 /// # Errors
-/// Returns the errors of [`Decoder::new`].
-pub fn decode(file: &[u8]) -> Result<Vec<u8>, String> {
-    let mut text = Vec::with_capacity(file.len());
-    Decoder::new(file)?.push(file, true, &mut text);
-    Ok(text)
+/// Returns an error for UTF-32, for UTF-16 without a mark, and for lines that end in CR alone.
+pub fn check_start(start: &[u8]) -> Result<(), NotText> {
+    // All our formats begin with ASCII, to which wider encodings add null bytes.
+    if let Some(place) = start.iter().take(2).position(|byte| *byte == 0) {
+        return Err(NotText::at(start, place));
+    }
+
+    // Otherwise a comment would hide the rest of the file.
+    if start.contains(&b'\r') && !start.contains(&b'\n') && str::from_utf8(start).is_ok() {
+        return Err(NotText { line: 1, byte: b'\r' });
+    }
+    Ok(())
+}
+
+/// Returns the complete characters of a block, with `\n` instead of `\r\n`. A block can end within a character, and so
+/// can a file whose writer was killed.
+///
+/// # Errors
+/// Returns the first byte that is not UTF-8.
+pub fn complete(block: &[u8]) -> Result<String, NotText> {
+    match str::from_utf8(block) {
+        Ok(text) if text.contains('\r') => Ok(text.replace("\r\n", "\n")),
+        Ok(text) => Ok(text.to_owned()),
+        Err(error) if error.error_len().is_none() => complete(&block[..error.valid_up_to()]),
+        Err(error) => Err(NotText::at(block, error.valid_up_to())),
+    }
+}
+
+/// Converts a whole file.
+///
+/// # Errors
+/// Returns the first byte that is not text.
+pub fn decode(file: &[u8]) -> Result<String, NotText> {
+    let mut bytes = Vec::with_capacity(file.len());
+    decoded(file).read_to_end(&mut bytes).expect("reading from memory cannot fail");
+    check_start(&bytes)?;
+    str::from_utf8(&bytes).map_err(|error| NotText::at(&bytes, error.valid_up_to()))?;
+    complete(&bytes)
 }
 
 /// Formats an error without the error number of the operating system.
@@ -117,24 +91,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn blocks_may_end_anywhere() {
-        let saved = "\u{feff}a\r\né\r😀\n\r\r\n".encode_utf16();
-        let little: Vec<u8> = saved.clone().flat_map(u16::to_le_bytes).collect();
-        let big: Vec<u8> = saved.clone().flat_map(u16::to_be_bytes).collect();
-        let plain = String::from_utf16(&saved.collect::<Vec<_>>()).unwrap().into_bytes();
-        for file in [&little[..], &little[2..], &big, &big[2..], &plain, &plain[3..]] {
-            for end in 0..=file.len() {
-                let (mut decoder, mut text) = (Decoder::new(file).unwrap(), Vec::new());
-                decoder.push(&file[..end], false, &mut text);
-                decoder.push(&file[end..], true, &mut text);
-                assert_eq!(String::from_utf8(text).unwrap(), "a\né\n😀\n\n\n", "{file:?} at {end}");
-            }
+    fn a_mark_names_the_encoding() {
+        let saved = "\u{feff}a\r\né😀\n";
+        let little: Vec<u8> = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let big: Vec<u8> = saved.encode_utf16().flat_map(u16::to_be_bytes).collect();
+        for file in [&little[..], &big, saved.as_bytes(), &saved.as_bytes()[3..]] {
+            assert_eq!(decode(file).unwrap(), "a\né😀\n", "{file:?}");
         }
     }
 
     #[test]
-    fn broken_utf16_does_not_become_valid_text() {
-        assert_eq!(decode(b"\xff\xfea\0\x3d\xd8b\0c"), Ok(b"a\xffb\xff".to_vec()));
-        assert!(decode(b"\xff\xfe\0\0a\0\0\0").unwrap_err().contains("UTF-32"));
+    fn other_encodings_are_errors() {
+        let files: [(&[u8], u32, u8); 6] = [
+            (b"a\n\xe9b", 2, 0xe9),
+            (b"a\n\xe9", 2, 0xe9),
+            (b"a\0b\0", 1, 0),
+            (b"\0a\0b", 1, 0),
+            (b"\xff\xfe\0\0a\0\0\0", 1, 0),
+            (b"a\rb\r", 1, b'\r'),
+        ];
+        for (file, line, byte) in files {
+            assert_eq!(decode(file), Err(NotText { line, byte }), "{file:?}");
+        }
+    }
+
+    #[test]
+    fn a_block_may_end_within_a_character() {
+        assert_eq!(complete(&"aé".as_bytes()[..2]).unwrap(), "a");
     }
 }

@@ -11,6 +11,7 @@ use std::io::{self, BufRead, BufReader, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+/// Results are not decoded, because a shard appends to its file at an offset in bytes.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// The maximum number of characters that a message quotes from a file.
 const EXCERPT_MAX: usize = 40;
@@ -114,8 +115,9 @@ impl Folder {
 
         let mut line = Vec::new();
         let offset = reader.read_until(b'\n', &mut line).map_err(unreadable)? as u64;
-        if !is_marked || !self.add_header(path, &line, own)? {
-            self.reject(path, line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&line));
+        let header = line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&line);
+        if !is_marked || !self.add_header(path, header, own)? {
+            self.reject(path, header);
             return Ok(());
         }
         if with_lines { self.add_lines(path, reader, offset, own) } else { Ok(()) }
@@ -137,7 +139,7 @@ impl Folder {
     /// Checks a first line. Returns whether it is complete.
     fn add_header(&mut self, path: &Path, line: &[u8], own: Option<Shard>) -> Result<bool, String> {
         let name = path.display();
-        let header = Campaign::of_header(line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(line));
+        let header = Campaign::of_header(line);
         let Some((shard, campaign)) = header.map_err(|why| format!("{name}:1: {why}"))? else { return Ok(false) };
         if own.is_none() && self.first.is_none() {
             (self.campaign, self.first) = (campaign.clone(), Some(path.to_owned()));

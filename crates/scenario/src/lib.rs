@@ -54,5 +54,5 @@ pub use swarm::exercised;
 pub use text::document::json_of;
 pub use text::problem::{Problem, ProblemKind, ScenarioError};
 pub use text::sections::lies_in;
-pub use text::source::{LINK_MARK, bytes_of, files_read};
+pub use text::source::{LINK_MARK, files_read, read_text};
 pub use text::strict::Strict;

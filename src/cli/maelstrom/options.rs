@@ -179,8 +179,7 @@ fn concurrency(text: &str) -> Result<(u32, bool), &'static str> {
 }
 
 fn lines(path: &str) -> Result<Vec<String>, String> {
-    let text = String::from_utf8(splitbrain_scenario::bytes_of(path.as_ref())?);
-    Ok(text.map_err(|_| "the file is not UTF-8 or UTF-16")?.split_whitespace().map(str::to_owned).collect())
+    Ok(splitbrain_scenario::read_text(path.as_ref())?.split_whitespace().map(str::to_owned).collect())
 }
 
 fn rate(text: &str) -> Result<f64, &'static str> {

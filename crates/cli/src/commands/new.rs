@@ -78,8 +78,7 @@ fn copy(catalog: &Catalog, name: &str, args: &NewArgs) -> Result<u8, Failure> {
     let path = catalog.file(Path::new(name)).ok_or_else(|| unknown_name(catalog, name))?;
     let wrong = |why: &str| Failure::Bad(format!("{}: {why}", path.display()));
 
-    let bytes = read::bytes(catalog, &path).map_err(|why| wrong(&why))?;
-    let text = String::from_utf8(bytes).map_err(|_| wrong("the file is not UTF-8 or UTF-16"))?;
+    let text = read::content(catalog, &path).map_err(|why| wrong(&why))?;
     // The shell creates an empty file for `new cap > cap.json`, which then hides the built-in one.
     if text.is_empty() {
         return Err(wrong("the file is empty: remove it, and use --out instead of `>`"));

@@ -1,6 +1,7 @@
 //! Finds files on disk.
 
 use crate::shared::output::{Failure, plain, warn_once};
+use splitbrain_core::text::decoded;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -56,11 +57,10 @@ fn resembles_scenario(path: &Path) -> bool {
     const HEAD_BYTES: u64 = 1 << 16;
     let mut head = Vec::new();
     // Opening a pipe would block.
-    let is_read =
-        path.is_file() && File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head)).is_ok();
+    let is_read = path.is_file()
+        && File::open(path).and_then(|file| decoded(file).take(HEAD_BYTES).read_to_end(&mut head)).is_ok();
 
     let head = String::from_utf8_lossy(&head);
-    let is_json =
-        head.trim_start_matches('\u{feff}').trim_start().starts_with(['{', '/']) && head.contains("\"protocol\"");
+    let is_json = head.trim_start().starts_with(['{', '/']) && head.contains("\"protocol\"");
     is_read && (is_json || has_extension(path, &["json5", "yaml", "yml", "toml"]) && head.contains("protocol"))
 }

@@ -8,7 +8,7 @@ use splitbrain_experiment::{Claim, Experiment, ExperimentFile};
 use splitbrain_registry::{Entry, scenario_text};
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::ScriptFile;
-use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of, json_of};
+use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, json_of, read_text};
 use std::path::Path;
 
 /// The kind of a file.
@@ -25,8 +25,7 @@ impl Kind {
 
     /// Recognises a file by its keys. A broken file is treated as a scenario, whose reader reports the error.
     pub fn of(catalog: &Catalog, path: &Path) -> Kind {
-        let bytes = bytes(catalog, path).unwrap_or_default();
-        Kind::of_text(&String::from_utf8_lossy(&bytes))
+        Kind::of_text(&content(catalog, path).unwrap_or_default())
     }
 
     /// Recognises the text of a file by its keys. Broken text is treated as a scenario.
@@ -53,16 +52,16 @@ impl Kind {
 }
 
 /// Returns the content of the file with exactly this path.
-pub(crate) fn bytes(catalog: &Catalog, path: &Path) -> Result<Vec<u8>, String> {
+pub(crate) fn content(catalog: &Catalog, path: &Path) -> Result<String, String> {
     match catalog.text(path) {
         Some(text) => Ok(text.into()),
-        None => bytes_of(path),
+        None => read_text(path),
     }
 }
 
 /// Returns the text of a file on disk.
 pub(crate) fn text(path: &Path) -> Result<String, String> {
-    String::from_utf8(bytes_of(path)?).map_err(|_| "the file is not UTF-8 or UTF-16".to_owned())
+    read_text(path)
 }
 
 /// Returns the failure file with this name, if it is one.

@@ -10,7 +10,7 @@ use crate::args::Command;
 use crate::shared::output::Failure;
 use splitbrain_core::node::host::HostRecord;
 use splitbrain_results::Input;
-use splitbrain_scenario::{bytes_of, json_of};
+use splitbrain_scenario::{json_of, read_text};
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -72,7 +72,7 @@ fn from_other_folder(path: &Path) -> Option<(String, PathBuf)> {
         host: HostRecord,
     }
 
-    let text = String::from_utf8(bytes_of(path.is_file().then_some(path)?).ok()?).ok()?;
+    let text = read_text(path.is_file().then_some(path)?).ok()?;
     let Recorded { host } = text.contains("\"milestones\"").then(|| json_of(&text).ok())??;
     let (folder, here) = (PathBuf::from(&host.folder), std::env::current_dir().ok()?);
 

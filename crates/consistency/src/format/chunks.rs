@@ -1,8 +1,7 @@
 //! Splits a stream into chunks that can be parsed on their own, so that a large file is never in memory as a whole.
 
-use crate::format::sessions::is_bincode;
 use crate::history::BadLine;
-use splitbrain_core::text::Decoder;
+use splitbrain_core::text::{self, Decoded, NotText};
 use std::io::Read;
 
 /// The number of bytes that decide the format, and of those that are read at a time after them. The events of a small
@@ -24,44 +23,39 @@ pub(super) enum Cut {
 }
 
 pub(super) struct Chunks<R> {
-    input: R,
-    /// `None` for a binary file.
-    decoder: Option<Decoder>,
+    input: Decoded<R>,
     pub buffer: Vec<u8>,
-    /// The first line that is not UTF-8.
-    pub first_foreign: Option<u32>,
     is_finished: bool,
     /// The number of lines before the buffer.
     lines: u32,
 }
 
 impl<R: Read> Chunks<R> {
-    /// Reads the first block, and detects the encoding.
+    /// Reads the first block.
     pub fn new(input: R) -> Result<Self, BadLine> {
-        let mut chunks =
-            Chunks { input, decoder: None, buffer: Vec::new(), first_foreign: None, is_finished: false, lines: 0 };
-        chunks.fill()?;
-        if !is_bincode(&chunks.buffer) {
-            let block = std::mem::take(&mut chunks.buffer);
-            let decoder = Decoder::new(&block).map_err(|message| BadLine { line: 1, message })?;
-            chunks.decoder.insert(decoder).push(&block, chunks.is_finished, &mut chunks.buffer);
-        }
+        let mut chunks = Chunks { input: text::decoded(input), buffer: Vec::new(), is_finished: false, lines: 0 };
+        chunks.read(FIRST_BLOCK)?;
         Ok(chunks)
     }
 
+    /// Returns the first block as text.
+    pub fn head(&self) -> Result<String, BadLine> {
+        text::check_start(&self.buffer).map_err(|error| bad_line(&error, 0))?;
+        as_text(&self.buffer, 0)
+    }
+
     fn fill(&mut self) -> Result<(), BadLine> {
-        let bad = |message| BadLine { line: self.lines + 1, message };
         if self.buffer.len() >= CHUNK_MAX {
-            return Err(bad(format!("an event, or a file that is read as a whole, has at most {CHUNK_MAX} bytes")));
+            let message = format!("an event, or a file that is read as a whole, has at most {CHUNK_MAX} bytes");
+            return Err(BadLine { line: self.lines + 1, message });
         }
-        let wanted = (self.buffer.len() as u64).max(if self.decoder.is_none() { FIRST_BLOCK } else { BLOCK });
-        let mut block = Vec::with_capacity(BLOCK as usize);
-        let count = self.input.by_ref().take(wanted).read_to_end(&mut block);
-        self.is_finished = (count.map_err(|error| bad(format!("the file cannot be read: {error}")))? as u64) < wanted;
-        match &mut self.decoder {
-            Some(decoder) => decoder.push(&block, self.is_finished, &mut self.buffer),
-            None => self.buffer.append(&mut block),
-        }
+        self.read((self.buffer.len() as u64).max(BLOCK))
+    }
+
+    fn read(&mut self, wanted: u64) -> Result<(), BadLine> {
+        let unreadable = |error| BadLine { line: self.lines + 1, message: format!("the file cannot be read: {error}") };
+        let count = self.input.by_ref().take(wanted).read_to_end(&mut self.buffer).map_err(unreadable)?;
+        self.is_finished = (count as u64) < wanted;
         Ok(())
     }
 
@@ -88,8 +82,7 @@ impl<R: Read> Chunks<R> {
         let too_long = || BadLine { line: before, message: "a history has at most 2,000,000,000 lines".to_owned() };
         self.lines = Some(before + count_lines(&chunk)).filter(|lines| *lines <= 2_000_000_000).ok_or_else(too_long)?;
 
-        let (text, foreign) = as_text(chunk);
-        self.first_foreign = self.first_foreign.or(foreign.map(|line| before + line));
+        let text = as_text(&chunk, before)?;
         Ok((!text.is_empty()).then_some((text, before)))
     }
 }
@@ -119,28 +112,19 @@ pub(super) fn count_lines(bytes: &[u8]) -> u32 {
     bytes.chunks(192).map(|part| u32::from(count(part))).sum()
 }
 
-/// Returns a chunk as text, and its first line that is not UTF-8.
-fn as_text(chunk: Vec<u8>) -> (String, Option<u32>) {
-    let mut foreign = None;
-    let mut text = String::from_utf8(chunk).unwrap_or_else(|error| {
-        foreign = Some(count_lines(&error.as_bytes()[..error.utf8_error().valid_up_to()]) + 1);
-        with_latin_1(error.as_bytes())
-    });
-    // Files that were joined keep their byte order marks.
-    if !text.is_ascii() {
-        text = text.trim_start_matches('\u{feff}').replace("\n\u{feff}", "\n");
+/// Returns a chunk as text. `before` is the number of lines before it.
+fn as_text(chunk: &[u8], before: u32) -> Result<String, BadLine> {
+    let text = text::complete(chunk).map_err(|error| bad_line(&error, before))?;
+    if text.is_ascii() {
+        return Ok(text);
     }
-    (text, foreign)
+
+    // Files that were joined keep their byte order marks, which would hide the first event of each.
+    Ok(text.trim_start_matches('\u{feff}').replace("\n\u{feff}", "\n"))
 }
 
-/// Reads the bytes that are not UTF-8 as Latin-1. One replacement character would make different values equal.
-fn with_latin_1(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len());
-    for part in bytes.utf8_chunks() {
-        text.push_str(part.valid());
-        text.extend(part.invalid().iter().copied().map(char::from));
-    }
-    text
+fn bad_line(error: &NotText, before: u32) -> BadLine {
+    BadLine { line: before + error.line, message: error.to_string() }
 }
 
 /// Returns the end of the last complete event in EDN or JSON, and the bracket that encloses it, if any does.

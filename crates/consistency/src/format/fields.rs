@@ -30,8 +30,6 @@ pub struct Notes {
     pub promised: Option<String>,
     /// Some names of unknown fields. One of them may contain a key or a result.
     pub ignored: BTreeSet<String>,
-    /// The first line with bytes that are not UTF-8. They were read as Latin-1.
-    pub first_foreign: Option<u32>,
     /// The first line whose time is earlier than one above it.
     pub first_early: Option<u32>,
     /// The last line, if it was skipped because it ends in the middle of an event.

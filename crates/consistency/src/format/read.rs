@@ -54,7 +54,7 @@ impl Format {
     /// # Errors
     /// Returns an error if the text is empty or matches none of the formats.
     pub fn of(text: &str) -> Result<Format, BadLine> {
-        let text = &*jepsen_log::without_colours(text.strip_prefix('\u{feff}').unwrap_or(text));
+        let text = &*jepsen_log::without_colours(text);
         let Some((first, line)) = content(text).next() else {
             return Err(BadLine { line: 1, message: "the file is empty: expected a history".to_owned() });
         };
@@ -148,7 +148,7 @@ impl<R: Read> Reader<R> {
                 parser: None,
             });
         }
-        let head = String::from_utf8_lossy(&chunks.buffer);
+        let head = chunks.head()?;
         let (format, start) = (format.map_or_else(|| Format::of(&head), Ok)?, squeezed(&head));
         let parser: (Parse, Cut) = match format {
             Format::JepsenLog => (jepsen_log::parse_events, Cut::Lines),
@@ -217,7 +217,6 @@ impl<R: Read> Reader<R> {
         let mut events = parse(text, &mut self.notes).map_err(|bad| BadLine { line: bad.line + before, ..bad })?;
         move_down(&mut events, before);
         self.notes.first_unknown = first_unknown.or(self.notes.first_unknown.map(|line| line + before));
-        self.notes.first_foreign = self.chunks.first_foreign;
         Ok(Some(events))
     }
 

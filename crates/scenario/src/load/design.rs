@@ -3,7 +3,7 @@
 use crate::file::scenario_file::{RunConfig, ScenarioFile};
 use crate::load::scenario::Scenario;
 use crate::text::problem::Problem;
-use crate::text::source::bytes_of;
+use crate::text::source::read_text;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use splitbrain_core::node::actor::Assumptions;
@@ -46,7 +46,7 @@ impl ScriptFile {
     /// # Errors
     /// Returns a clause that says why that is impossible.
     pub fn read(path: &Path) -> Result<Self, String> {
-        let source = String::from_utf8(bytes_of(path)?).map_err(|_| "the file is not UTF-8 or UTF-16".to_owned())?;
+        let source = read_text(path)?;
         Ok(ScriptFile { file: path.display().to_string(), source })
     }
 

@@ -99,6 +99,8 @@ impl Scenario {
     /// Parses a scenario as far as possible, and keeps the errors in single parts for later. Errors show `origin` as
     /// the name of the file.
     pub fn parse_with_recovery(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
+        // A caller that has read the file itself still has its byte order mark.
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let Some(recorded) = in_failure_file(text) else { return Self::of_text(text, origin, overrides) };
         Ok(Scenario { recorded_digest: recorded.digest, ..Self::of_text(&recorded.scenario, origin, overrides)? })
     }

@@ -26,8 +26,6 @@ const STRICT: ParseOptions = ParseOptions {
 
 /// Parses a text. `is_for_program` says whether a program gets all its values, as [`reaches_program`] does for a key.
 pub(crate) fn read(text: &str, is_for_program: bool) -> Result<Document, Problem> {
-    // A caller may have read the file itself, with its byte order mark. Spaces keep the positions.
-    let text = &text.strip_prefix('\u{feff}').map_or_else(|| text.to_owned(), |rest| format!("   {rest}"));
     if is_toml(text) {
         let why = r#"this looks like TOML: expected YAML or JSON, such as { "protocol": "raft", "nodes": 3 }"#;
         return Err(wrong(text.len() - text.trim_start().len(), why));
@@ -130,7 +128,7 @@ fn convert(syntax: &Syntax, cursor: &mut Cursor, depth: usize, is_for_program: b
 
 /// Returns the first line that is no comment of YAML.
 fn first_line(text: &str) -> &str {
-    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let mut lines = text.lines().map(str::trim);
     lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default()
 }
 

@@ -1,6 +1,6 @@
 //! Reads the text of a scenario or a similar file, from disk or from standard input.
 
-use crate::text::problem::{Problem, ScenarioError};
+use crate::text::problem::ScenarioError;
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::text::{decode, plain};
 use std::collections::BTreeSet;
@@ -17,23 +17,7 @@ pub(crate) fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError
     if path.to_str().is_none() {
         return Err(ScenarioError::unread(origin, "the name of the file must be UTF-8: rename the file"));
     }
-    let bytes = bytes_of(path).map_err(|why| ScenarioError::unread(origin, why))?;
-    if is_binary(&bytes) {
-        return Err(ScenarioError::unread(origin, "found binary data, expected a text in YAML or JSON"));
-    }
-    String::from_utf8(bytes).map_err(|error| {
-        let at = error.utf8_error().valid_up_to();
-        let text = String::from_utf8_lossy(error.as_bytes()).into_owned();
-        let problem =
-            Problem { at: Some(at..at + 1), ..Problem::at("", "the file is not UTF-8 or UTF-16 from here on") };
-        ScenarioError { origin: origin.to_owned(), problems: vec![problem], text: Some(text) }
-    })
-}
-
-/// A text in another encoding has no control characters, and its error shows the line.
-fn is_binary(bytes: &[u8]) -> bool {
-    let is_control = |byte: &u8| byte.is_ascii_control() && !byte.is_ascii_whitespace();
-    std::str::from_utf8(bytes).is_err() && bytes.iter().any(is_control)
+    read_text(path).map_err(|why| ScenarioError::unread(origin, why))
 }
 
 /// The path that means standard input.
@@ -42,7 +26,7 @@ pub(crate) const STDIN: &str = "-";
 /// What precedes the run in a link to the site.
 pub const LINK_MARK: &str = "#run=";
 
-/// The paths that [`bytes_of`] has been asked for.
+/// The paths that [`read_text`] has been asked for.
 static FILES_READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 /// Returns the paths of all scenarios, scripts and similar files that this process has read, with `-` for standard
@@ -55,8 +39,13 @@ pub fn files_read() -> Vec<PathBuf> {
 /// a device may never end.
 ///
 /// A stream can be read only once, so its content is cached for later calls.
-pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
-    static STREAMS: Mutex<SortedMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(SortedMap::new());
+pub fn read_text(path: &Path) -> Result<String, String> {
+    static STREAMS: Mutex<SortedMap<PathBuf, Result<String, String>>> = Mutex::new(SortedMap::new());
+
+    // This keeps the tables of encodings out of the site.
+    if cfg!(target_arch = "wasm32") {
+        return Err("the file cannot be read: a web page has no files".to_owned());
+    }
     FILES_READ.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
 
     let too_long = || format!("is too long: a scenario has at most {FILE_MAX} bytes");
@@ -68,7 +57,7 @@ pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
         match source.take(FILE_MAX + 1).read_to_end(&mut bytes) {
             Err(error) => Err(format!("the file cannot be read: {}", plain(&error).to_lowercase())),
             Ok(count) if count as u64 > FILE_MAX => Err(too_long()),
-            Ok(_) => decode(&bytes),
+            Ok(_) => decode(&bytes).map_err(|error| format!("line {}: {error}", error.line)),
         }
     };
     let open =

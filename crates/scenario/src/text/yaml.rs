@@ -24,9 +24,8 @@ pub(crate) fn read(text: &str) -> Result<Document, Problem> {
         return Err(Problem::at("", format!("found {} bytes of YAML, expected at most {BYTES_MAX}", text.len())));
     }
 
-    let start = text.len() - text.trim_start_matches('\u{feff}').len();
-    let offsets = text[start..].char_indices().map(|(at, _)| start + at).chain([text.len()]).collect();
-    let events = Parser::new_from_str(&text[start..]);
+    let offsets = text.char_indices().map(|(at, _)| at).chain([text.len()]).collect();
+    let events = Parser::new_from_str(text);
     let mut reader = Reader { events, offsets, anchors: SortedMap::new(), copied: 0, cursor: Cursor::new(text) };
 
     let mut first = None;

@@ -126,11 +126,6 @@ impl<'f> HistoryFile<'f> {
             let names = notes.ignored.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
             lines.push(format!("ignored    {names}: `--field` gives a field a meaning"));
         }
-        if let Some(first) = notes.first_foreign {
-            lines.push(format!(
-                "encoding   bytes that are not UTF-8 were read as Latin-1; the first is in line {first}"
-            ));
-        }
         if let (Some(first), None) = (notes.first_early, self.options.order) {
             lines.push(format!("order      by lines, although line {first} has an earlier time than one above it"));
         }
