@@ -1,6 +1,8 @@
 //! Reads the time of an event. It is read whole or not at all, because a part of it can give another order.
 
 use crate::history::Value;
+use jiff::civil::{DateTime, Time};
+use jiff::fmt::strtime;
 
 /// A time, in billionths of whatever unit the file uses. Dates count in seconds.
 pub(super) type Stamp = i128;
@@ -8,21 +10,25 @@ pub(super) type Stamp = i128;
 const BILLION: Stamp = 1_000_000_000;
 pub(super) const HALF_A_DAY: Stamp = 12 * 3600 * BILLION;
 
-const MONTHS: [&str; 12] = [
-    "january",
-    "february",
-    "march",
-    "april",
-    "may",
-    "june",
-    "july",
-    "august",
-    "september",
-    "october",
-    "november",
-    "december",
+/// The formats of dates besides RFC 3339, without their zones. `01/02/2025` is missing, because it has two meanings.
+const DATES: [&str; 14] = [
+    "%Y/%m/%d %H:%M:%S%.f",
+    "%Y.%m.%d %H:%M:%S%.f",
+    "%Y-%m-%d %H:%M:%S%.f",
+    "%Y-%m-%d %I:%M:%S%.f %p",
+    "%d/%b/%Y:%H:%M:%S%.f",
+    "%d-%b-%Y %H:%M:%S%.f",
+    "%d %b %Y %H:%M:%S%.f",
+    "%d %B %Y %H:%M:%S%.f",
+    "%a, %d %b %Y %H:%M:%S%.f",
+    "%a %b %d %Y %H:%M:%S%.f",
+    "%a %b %d %H:%M:%S%.f %Y",
+    "%b %d, %Y %H:%M:%S%.f",
+    "%b %d, %Y %I:%M:%S%.f %p",
+    "%B %d, %Y %I:%M:%S%.f %p",
 ];
-const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+const TIMES_OF_DAY: [&str; 2] = ["%H:%M:%S%.f", "%I:%M:%S%.f %p"];
+const OFFSETS: [&str; 3] = ["%:z", "%z", "%:::z"];
 
 /// Times of different scales cannot be compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,7 +85,7 @@ fn number(text: &str) -> Option<Stamp> {
 /// Finds a time among the words of a log: a date, a time of day, or a number that is as large as a Unix time.
 pub(super) fn within(text: &str) -> Option<Stamp> {
     let words: Vec<&str> = text.split_whitespace().collect();
-    let Some(place) = words.iter().position(|word| clock(word).is_some()) else {
+    let Some(place) = words.iter().position(|word| seconds_end(word).is_some()) else {
         let numbers = text.split(|c: char| !c.is_ascii_digit() && c != '.');
         return numbers.filter_map(number).find(|number| *number >= BILLION.pow(2));
     };
@@ -92,104 +98,58 @@ pub(super) fn within(text: &str) -> Option<Stamp> {
         date(text.trim_start_matches(|c: char| !c.is_ascii_digit()).trim_end_matches(|c: char| !c.is_alphanumeric()))
     };
     let has_zone = words.get(place + 1).is_some_and(|word| word.starts_with(['+', '-']) || word.get(1..2) == Some("M"));
-    read(place + 1).filter(|_| has_zone).or_else(|| read(place)).map(|(stamp, _)| stamp)
+    let with_zone = if has_zone { read(place + 1) } else { None };
+    let (stamp, _) = with_zone.or_else(|| read(place))?;
+    Some(stamp)
 }
 
-/// A text with a time such as `10:00:00,123` in it.
-struct Clock<'t> {
-    before: &'t str,
-    hours: i64,
-    /// The minutes and the seconds.
-    rest: Stamp,
-    after: &'t str,
+/// Returns the position after the minutes and seconds of a time such as `10:00:00`.
+fn seconds_end(text: &str) -> Option<usize> {
+    // A leap second would coincide with the one before it.
+    let is_clock = |part: &[u8]| matches!(part, [b':', b'0'..=b'5', b'0'..=b'9', b':', b'0'..=b'5', b'0'..=b'9']);
+    Some(text.as_bytes().windows(6).position(is_clock)? + 6)
 }
 
-fn clock(text: &str) -> Option<Clock<'_>> {
-    text.match_indices(':').find_map(|(colon, _)| {
-        let before = text[..colon].trim_end_matches(|c: char| c.is_ascii_digit());
-        let hours = text[before.len()..colon].parse().ok().filter(|hours| *hours < 24 && colon - before.len() <= 2)?;
-        let (minutes, rest) = text[colon + 1..].split_once(':')?;
-        let minutes = minutes.parse::<u8>().ok().filter(|number| *number < 60 && minutes.len() == 2)?;
-
-        let (seconds, after) =
-            rest.split_at(rest.find(|c: char| !matches!(c, '0'..='9' | '.' | ',')).unwrap_or(rest.len()));
-        // A leap second would coincide with the next one.
-        let seconds = number(&seconds.replace(',', ".")).filter(|seconds| *seconds < 60 * BILLION)?;
-        Some(Clock { before, hours, rest: Stamp::from(minutes) * 60 * BILLION + seconds, after })
-    })
-}
-
-/// Reads an offset such as `+01:00` or `-0500` in minutes. Returns it with the rest of the text.
-fn offset(text: &str) -> Option<(i64, &str)> {
-    let text = text.trim_start().trim_start_matches("GMT").trim_start_matches("UTC");
-    let (sign, text) =
-        text.strip_prefix('+').map(|rest| (1, rest)).or(text.strip_prefix('-').map(|rest| (-1, rest)))?;
-    let (digits, rest) = text.split_at(text.find(|c: char| !matches!(c, '0'..='9' | ':')).unwrap_or(text.len()));
-
-    let digits = digits.replace(':', "");
-    let (hours, minutes) = digits.split_at_checked(2).filter(|(_, minutes)| [0, 2].contains(&minutes.len()))?;
-    Some((sign * (hours.parse::<i64>().ok()? * 60 + minutes.parse().unwrap_or(0)), rest))
-}
-
-/// Reads a time of day, with a date that begins with its year or names its month. `01/02/2025` has two meanings.
-fn date(text: &str) -> Option<(Stamp, Scale)> {
-    let Clock { before, mut hours, rest, after } = clock(text)?;
-
-    // Go adds its monotonic clock and Java its region. Both repeat what the rest says.
-    let after = after.split(" m=").next()?.split('[').next()?;
-    let (mut zone, after) = offset(after).map_or((None, after), |(minutes, rest)| (Some(minutes), rest));
-    let after = offset(after).filter(|(again, _)| Some(*again) == zone).map_or(after, |(_, rest)| rest);
-
-    // The name of a zone is ambiguous, so it needs an offset.
-    let has_offset = zone.is_some();
-    let (mut month, mut numbers) = (None, Vec::new());
-    for (text, may_name_zone) in [(before.strip_suffix(['T', 't']).unwrap_or(before), false), (after, has_offset)] {
-        for word in text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()) {
-            let word = word.to_ascii_lowercase();
-            let place_in = |names: &[&str]| names.iter().position(|name| word.len() >= 3 && name.starts_with(&word));
-            match word.as_str() {
-                _ if word.bytes().all(|byte| byte.is_ascii_digit()) => numbers.push((word.len(), word.parse().ok()?)),
-                _ if may_name_zone && word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {}
-                "z" | "utc" | "gmt" => zone = Some(0),
-                "am" | "pm" => hours = hours % 12 + if word == "pm" { 12 } else { 0 },
-                _ if place_in(&WEEKDAYS).is_some() => {}
-                _ => month = Some(place_in(&MONTHS).filter(|_| month.is_none())? as i64 + 1),
-            }
-        }
+/// Returns a time without its zone and with a decimal point, and the offset of the zone in seconds.
+fn split_zone(text: &str) -> Option<(String, Option<i32>)> {
+    // Go, Java and JavaScript add the name of the zone, which says no more than the offset.
+    let text = text.split('[').next()?;
+    let (start, rest) = text.split_at(seconds_end(text)?);
+    let (rest, zone) = rest.split_at(rest.find(['+', '-']).unwrap_or(rest.len()));
+    let rest = rest.replace(['{', '}'], " ");
+    let without_name = ["GMT", "UTC", "Z", "z"].into_iter().find_map(|name| rest.split_once(name));
+    let (rest, after_name) = without_name.unwrap_or((&rest, ""));
+    let local = format!("{start}{}{}", rest.trim_end().replacen(',', ".", 1), after_name.trim_end());
+    if zone.is_empty() {
+        return Some((local, without_name.map(|_| 0)));
     }
 
-    let days = match (month, &numbers[..]) {
-        (None, []) => None,
-        (None, &[(4, year), (_, month), (_, day)]) => Some(days(year, month, day)?),
-        (None, &[(8, all)]) => Some(days(all / 10_000, all / 100 % 100, all % 100)?),
-        (Some(month), &[(4, year), (..=2, day)] | &[(..=2, day), (4, year)]) => Some(days(year, month, day)?),
-        _ => return None,
-    };
-    let scale = match (days, zone) {
-        (None, _) => Scale::OfDay,
-        (Some(_), None) => Scale::Local,
-        (Some(_), Some(_)) => Scale::Universal,
-    };
-    let minutes = (days.unwrap_or(0) * 24 + hours) * 60 - zone.unwrap_or(0);
-    Some((Stamp::from(minutes) * 60 * BILLION + rest, scale))
+    let offset = zone.split(' ').next()?;
+    let offset = OFFSETS.into_iter().find_map(|format| strtime::parse(format, offset).ok()?.offset())?;
+    Some((local, Some(offset.seconds())))
 }
 
-/// Returns the number of a day in the Gregorian calendar.
-fn days(year: i64, month: i64, day: i64) -> Option<i64> {
-    let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    let last = match month {
-        2 => 28 + i64::from(is_leap),
-        4 | 6 | 9 | 11 => 30,
-        _ => 31,
-    };
-    if !(1..=12).contains(&month) || !(1..=last).contains(&day) {
+/// Reads a date with a time, or a time of day.
+fn date(text: &str) -> Option<(Stamp, Scale)> {
+    let (local, zone) = split_zone(text)?;
+    let offset = Stamp::from(zone.unwrap_or(0)) * BILLION;
+
+    let in_format = |format| strtime::parse(format, &local).ok();
+    let in_rfc_3339 = local.parse::<DateTime>().ok();
+    if in_rfc_3339.is_none()
+        && let Some(time) = TIMES_OF_DAY.into_iter().find_map(|format| in_format(format)?.to_time().ok())
+    {
+        return Some((time.duration_since(Time::midnight()).as_nanos() - offset, Scale::OfDay));
+    }
+
+    let date = in_rfc_3339.or_else(|| DATES.into_iter().find_map(|format| in_format(format)?.to_datetime().ok()))?;
+
+    // In `01/02/25`, each of the numbers could be the year.
+    if date.year() < 1000 {
         return None;
     }
-
-    // If the year begins in March, the leap day is its last.
-    let months = year * 12 + month - 3;
-    let (year, month) = (months / 12, months % 12);
-    Some(year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day)
+    let scale = if zone.is_some() { Scale::Universal } else { Scale::Local };
+    Some((date.duration_since(DateTime::ZERO).as_nanos() - offset, scale))
 }
 
 #[cfg(test)]
@@ -219,6 +179,17 @@ mod tests {
             "31/Dec/2024:23:00:05 +0000",
             "Wed Jan 01 2025 00:00:05 GMT+0100 (Central European Standard Time)",
             "December 31, 2024 11:00:05 PM UTC",
+            "Dec 31, 2024 11:00:05 PM UTC",
+            "Dec 31, 2024 23:00:05 UTC",
+            "31-Dec-2024 23:00:05.000 UTC",
+            "31 Dec 2024 23:00:05 +0000",
+            "31 December 2024 23:00:05 +00",
+            "2024/12/31 23:00:05 UTC",
+            "2024.12.31 23:00:05,0 UTC",
+            "2024-12-31 11:00:05 PM UTC",
+            "2025-1-1 0:00:05 +01:00",
+            "20241231T23:00:05Z",
+            "2024-12-31T23:00:05Z[UTC]",
         ] {
             assert_eq!(of(text), of("2024-12-31T23:00:05Z"), "{text}");
         }
@@ -226,9 +197,17 @@ mod tests {
     }
 
     #[test]
+    fn a_time_of_day_has_no_date() {
+        for text in ["13:00:05.5", "13:00:05,500", "1:00:05.5 PM", "14:00:05.5+01:00"] {
+            assert_eq!(read(&Value::Text(text.to_owned())), Some((46_805_500_000_000, Scale::OfDay)), "{text}");
+        }
+    }
+
+    #[test]
     fn no_part_of_a_time_is_dropped() {
         for text in [
             "31/12/2024 23:59:58",
+            "01/02/25 23:59:58",
             "2024-12-31 18:00:05 EST",
             "Dec 31 23:00:05",
             "2024-03-05",
