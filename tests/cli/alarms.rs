@@ -8,7 +8,6 @@ use serde_json::{Value, json};
 fn passes(command: &str, name: &str, options: &[&str]) -> Ran {
     let ran = splitbrain(&[&[command, &format!("tests/cli/alarms/{name}.yaml"), "--quiet"], options].concat());
     let last: Vec<&str> = ran.out.lines().rev().take(3).collect();
-    // A schedule that fits only a former behaviour of its protocol passes too, but with a warning.
     assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{name} {options:?}: {last:#?}");
     ran
 }

@@ -97,10 +97,15 @@ fn a_failure_file_with_its_run_gets_no_warning() {
 }
 
 #[test]
-fn an_exported_run_says_that_its_violation_was_a_mistake_of_ours() {
+fn an_exported_run_says_that_it_may_have_lost_its_violation() {
     let ran = splitbrain(&["run", "tests/cli/stored_runs/stale-read.json"]);
-    assert!(ran.code == 0 && ran.err.contains("needs `raft` of an earlier release"), "{}{}", ran.out, ran.err);
-    assert!(ran.err.contains("that mistake is corrected"), "{}", ran.err);
+    assert!(
+        ran.code == 0 && ran.err.contains("version 0.1.0 (3955056829) wrote this schedule"),
+        "{}{}",
+        ran.out,
+        ran.err
+    );
+    assert!(ran.err.contains(MAY_DIFFER), "{}", ran.err);
 }
 
 #[test]
@@ -136,4 +141,12 @@ fn the_restart_in_a_link_of_39550568_leaves_a_running_node_alone() {
         splitbrain(&["run", &link, "--json"]).json()["faults"][1]["effective"].take()
     };
     assert_eq!([effects(changes.clone()), effects(json!({ "changes": changes }))], [0, 1]);
+}
+
+#[test]
+fn the_stamp_in_an_old_source_becomes_the_key_written_by() {
+    let old = json!({ "protocol": "echo", "nodes": 3, "source": format!("a paper; {STAMP}") });
+    let resolved = splitbrain(&["validate", "--resolved", &file("old-stamp", old.to_string())]).json();
+    assert_eq!(resolved["source"], "a paper");
+    assert_eq!(resolved["written_by"], json!({ "version": "0.1.0 (3955056829)", "command": "splitbrain play" }));
 }

@@ -55,7 +55,7 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         Err(failure) => return ExitCode::from(failed(&failure)),
     };
     signals::install();
-    bundle.version.into_iter().for_each(provenance::set_version);
+    bundle.version.into_iter().for_each(splitbrain_scenario::WrittenBy::set_own_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
     let progress = (!cli.quiet).then_some(crate::shared::progress::show_slow_start as _);
     let stored = moved.as_ref().map_or(&[][..], |moved| std::slice::from_ref(&moved.failure));

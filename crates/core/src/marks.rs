@@ -1,12 +1,10 @@
 //! The marks in the main protocols: statements that a reader can skip.
 //!
-//! `planted!` makes a mistake, and `formerly!` repeats what an earlier release did. Each mark is a whole statement that
-//! begins a line. Without the marks, the source is the correct protocol of today: `new --crate --from` removes them,
-//! and the stage `clean` of CI compares the digests of the result.
+//! `planted!` makes a mistake. Each mark is a whole statement that begins a line. Without the marks, the source is the
+//! correct protocol: `new --crate --from` removes them, and the stage `clean` of CI compares the digests of the result.
 
 use crate::node::{Context, Effect, Node};
-pub use crate::node::{FormerBehaviour, Revision};
-pub use crate::{formerly, planted};
+pub use crate::planted;
 
 /// Makes a mistake if the scenario has planted this bug, and records the step if that has changed something.
 ///
@@ -47,21 +45,6 @@ macro_rules! planted {
     (@in $bugs:expr, _ => $detour:expr) => {
         if !$bugs.is_empty() {
             $detour;
-        }
-    };
-}
-
-/// Behaves as the releases up to this revision did, for the schedules that need it. The forms are those of
-/// `planted!`.
-#[doc(hidden)]
-#[macro_export]
-macro_rules! formerly {
-    ($cx:ident, Revision::$last:ident => let $name:ident = $former:expr) => {
-        let $name = if $cx.revision() <= $crate::node::Revision::$last { $former } else { $name };
-    };
-    ($cx:ident, Revision::$last:ident $(if $applies:expr)? => $former:expr) => {
-        if $cx.revision() <= $crate::node::Revision::$last $(&& $applies)? {
-            $former;
         }
     };
 }

@@ -13,7 +13,7 @@ use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
 use crate::typed::settings::Settings;
 use splitbrain_core::node::external::Surroundings;
-use splitbrain_core::node::{ClientId, Harness, Nanos, Need, Node, NodeId, Protocol, Revision, SortedMap};
+use splitbrain_core::node::{ClientId, Harness, Nanos, Need, Node, NodeId, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{History, Operation, operations};
 use splitbrain_core::spec::history_check::Checked;
@@ -31,8 +31,6 @@ pub struct Blueprint {
     pub(crate) operations: Rc<dyn Operations>,
     /// Creates the nodes. This runs code of the protocol and its family, which may panic.
     pub(crate) build: Box<dyn FnOnce(Layout) -> Box<dyn Nodes>>,
-    /// The revision of the protocol with which a schedule plays. A run from a seed ignores it.
-    pub revision: Revision,
     /// Whether clients read back what they have written at the end of a timed run.
     pub read_back: bool,
     /// Whether the nodes that do not heal are disconnected when the faults end.
@@ -146,7 +144,6 @@ impl Blueprint {
             family: Outline::of::<N::Family>(),
             operations: ledger.clone(),
             build: Box::new(move |layout| Box::new(Typed::<N>::new(settings, ledger, layout))),
-            revision: Revision::Current,
             read_back: true,
             cut_off: true,
             disk_groups: Vec::new(),

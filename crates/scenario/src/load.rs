@@ -12,6 +12,7 @@ pub(crate) mod examples;
 pub(crate) mod failure_file;
 pub(crate) mod fault;
 pub mod isolation;
+mod migration;
 pub(crate) mod names;
 pub(crate) mod overlay;
 pub(crate) mod resolve;

@@ -2,7 +2,7 @@
 
 pub(crate) mod determinism;
 pub(crate) mod limits;
-pub(crate) mod migration;
+pub(crate) mod outdated;
 pub(crate) mod replay;
 pub(crate) mod runnable;
 pub(crate) mod single;

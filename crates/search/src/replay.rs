@@ -5,9 +5,11 @@
 //! have passed them too, so they first run on that program, as a *control*.
 
 mod hunt;
+mod outdated;
 mod rate;
 
 pub use hunt::Surroundings;
+pub use outdated::{FoundBy, NewFailure, Recovery};
 pub use rate::{Hypothesis, Rate};
 
 use crate::hunt::{FailureKind, Nearby, PlaceCount, Sighting};
@@ -177,14 +179,6 @@ impl Stored<'_> {
             None => assumed?,
         };
         Some(needed.max(budget.seeds_min))
-    }
-
-    /// Returns the chance, in millionths, that so many seeds miss the old bug. It says nothing about what a fix has
-    /// left.
-    pub fn chance_of_miss(&self, tested: u64) -> u32 {
-        let assumed = Hypothesis::Assumed(self.ready.kind().replay.assumed_one_in);
-        let own = self.control.filter(|control| !control.shared);
-        own.map_or(assumed, |control| Hypothesis::Measured(control.rate)).chance_after(tested).0
     }
 
     /// Measures the rate of the control, with this many seeds or else within the usual budget. Returns `None` after an

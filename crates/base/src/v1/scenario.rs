@@ -82,7 +82,7 @@ pub struct ScenarioFile {
 convert_struct!(ScenarioFile = inner::ScenarioFile {
     schema, about, source, protocol, nodes, config, node_config, plan, schedule, lenient,
     run, seed, seeds, swarm;
-    network, disk, faults, workload, expect; failures
+    network, disk, faults, workload, expect; failures, written_by
 });
 
 impl Released for Expect {

@@ -166,7 +166,7 @@ pub(crate) struct ReplayArgs {
     #[arg(required = true, value_name = "FILE")]
     pub failures: Vec<PathBuf>,
     /// Note in each file whether it still fails, so that a fixed failure is recognised if it comes back. If it does
-    /// fail, measure its control where that is missing, or with --search
+    /// fail, measure its control where that is missing, or with --search. Replace a schedule whose protocol has changed
     #[arg(long)]
     pub update: bool,
     /// The number of other seeds to try [default: as many as decide, up to 10,000, or 1,000 for programs]

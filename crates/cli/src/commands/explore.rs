@@ -25,6 +25,11 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     let (limits, options) = (limits(args), options(args));
     let out = claim_out(args.out.as_deref())?;
 
+    // The search skips no impossible line, so the user must learn why a schedule has one.
+    if scenario.other_version_of_schedule().is_some() {
+        entry.load(scenario.clone())?.warnings().into_iter().for_each(warn_once);
+    }
+
     let listening = listen();
     let mut progress = Progress::new(quiet);
     progress.say(&format!("{}: exploring", scenario.id));

@@ -1,6 +1,8 @@
 //! `replay`: repeats recorded failures, and says of each that it still fails, that it is fixed, or that it cannot tell.
 
+mod answer;
 mod judgement;
+mod outdated;
 mod scenarios;
 
 use crate::args::{Permission, ReplayArgs};
@@ -16,140 +18,21 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::workers;
 use crate::shared::write::{Kind, claim};
 use crate::shared::{executables, link, read, travel};
+use answer::{Answer, Replayed};
 use judgement::{Recorded, judge};
-use serde_json::{Value, json};
+use serde_json::Value;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::find;
 use splitbrain_report::files::failure::FailureFile;
 use splitbrain_report::files::json::ENGINE;
-use splitbrain_report::text::table::{count, number};
-use splitbrain_report::text::vocabulary::Vocabulary;
-use splitbrain_scenario::{Finished, Scenario, VerdictKind, json_of};
+use splitbrain_report::text::table::number;
+use splitbrain_scenario::{Scenario, VerdictKind, json_of};
 use splitbrain_search::hunt::FailureKind;
 use splitbrain_search::replay::{Control, Surroundings};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-
-/// Another distribution differs in every library.
-const DIFFERENCES_SHOWN: usize = 8;
-
-/// From best to worst.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Answer {
-    Fixed,
-    CannotTell,
-    StillFails,
-}
-
-/// What has become of a recorded failure.
-struct Replayed {
-    answer: Answer,
-    /// The answer in more exact words.
-    state: &'static str,
-    check: Option<String>,
-    details: String,
-    /// The number of runs.
-    runs: u64,
-    /// How the host differs from the recorded one.
-    differences: Vec<String>,
-    /// That of the stored seed's run.
-    digest: String,
-    /// What a hunt has done, as labelled lines and as JSON.
-    evidence: (Vec<String>, Value),
-    /// The places that it has reached, as labelled lines.
-    places: Vec<String>,
-    /// The deprecated key `chance_of_miss`, in millionths. Servers have none.
-    chance: Option<u32>,
-    /// The value of `--search` that would decide.
-    budget: Option<u64>,
-    /// The command for a failing run that has another scenario than the stored one.
-    repeat: Option<String>,
-    /// Why a user has accepted the failure.
-    accepted: Option<String>,
-    /// The words of its protocol, for the details.
-    vocabulary: Option<Vocabulary>,
-}
-
-impl Replayed {
-    fn of_run(run: &Finished, check: Option<String>) -> Replayed {
-        Replayed {
-            answer: Answer::CannotTell,
-            state: "cannot tell",
-            check,
-            details: String::new(),
-            vocabulary: None,
-            runs: 1,
-            differences: Vec::new(),
-            digest: run.summary.digest.clone(),
-            evidence: Default::default(),
-            places: Vec::new(),
-            chance: None,
-            budget: None,
-            repeat: None,
-            accepted: None,
-        }
-    }
-
-    fn in_words_of(self, opened: &Opened) -> Replayed {
-        Replayed { vocabulary: Some(Vocabulary::of(&opened.ready.harness())), ..self }
-    }
-
-    /// Returns the answer as far as the exit code is concerned.
-    fn weight(&self) -> Answer {
-        if self.accepted.is_some() && self.state != "fails differently" { Answer::Fixed } else { self.answer }
-    }
-
-    fn compare(&mut self, Differences { of_programs, of_machine }: Differences, is_same_run: bool) {
-        // Only another host can have taken the failure away.
-        if self.answer != Answer::StillFails && of_programs.is_empty() {
-            (self.answer, self.state) = (Answer::CannotTell, "cannot tell");
-            self.details.insert_str(0, "no program has changed, but the recorded run cannot be repeated here; ");
-        }
-
-        self.differences = of_programs.into_iter().chain(of_machine.into_iter().filter(|_| !is_same_run)).collect();
-        self.details.extend(self.differences.iter().take(DIFFERENCES_SHOWN).map(|clause| format!("; {clause}")));
-        if let further @ 1.. = self.differences.len().saturating_sub(DIFFERENCES_SHOWN) {
-            self.details += &format!("; `--json` has {}", count(further as u64, "further difference"));
-        }
-    }
-
-    fn lines(&self, path: &Path, verbose: bool) -> Vec<String> {
-        let (Replayed { state, details, .. }, path) = (self, path.display());
-        let sentence = match (self.answer, self.check.as_deref()) {
-            (Answer::Fixed, Some(check)) => format!("{path} is fixed: {check} {state}"),
-            (Answer::CannotTell, _) => format!("We cannot tell whether {path} is fixed"),
-            (Answer::StillFails, Some(check)) if *state == "fails differently" => {
-                format!("{path} {state} than with {check}")
-            }
-            (Answer::StillFails, Some("stalled")) => format!("{path} {state}: it has stalled"),
-            (Answer::StillFails, Some(check)) => format!("{path} {state}: {check} was violated"),
-            (_, None) => format!("{path}: {state}"),
-        };
-
-        let mut lines = vec![format!("{sentence}.")];
-        let details = self.vocabulary.as_ref().map_or_else(|| details.clone(), |words| words.spell(details));
-        lines.extend((!details.is_empty()).then(|| format!("  details  {details}")));
-        let places = self.places.iter().filter(|_| verbose);
-        lines.extend(self.evidence.0.iter().chain(places).map(|line| format!("  {line}")));
-        lines.extend(self.accepted.iter().map(|reason| format!("  accepted {reason}")));
-        lines.extend(self.repeat.iter().map(|command| format!("  repeat   {command}")));
-        lines
-    }
-
-    fn json(&self, path: &Path) -> Value {
-        let Replayed { answer, state, check, details, runs, differences, digest, .. } = self;
-        let (fails, answer) =
-            (*answer == Answer::StillFails, ["fixed", "cannot tell", "still fails"][*answer as usize]);
-        json!({
-            "file": path.display().to_string(), "check": check, "answer": answer, "fails": fails, "state": state,
-            "details": details, "runs": runs, "differences": differences, "digest": digest,
-            "chance_of_miss": self.chance.map(|chance| f64::from(chance) / 1e6), "search": self.budget,
-            "hunted": self.evidence.1, "repeat": self.repeat, "accepted": self.accepted,
-        })
-    }
-}
 
 pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs, quiet: bool) -> Result<u8, Failure> {
     let searcher = Searcher { pool: &workers(args.jobs)?, quiet };
@@ -290,17 +173,8 @@ fn replay_as(
     if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
         refuse_to_accept("a scenario")?;
         let opened = open(catalog, Scenario::parse_with_recovery(current, &name, &[])?)?;
-        if args.update {
-            warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));
-        }
-        if args.search.is_some() && opened.scenario.file.schedule.is_some() {
-            warn_once(format!("{name} is a schedule, which has no other seeds, so --search does not apply"));
-        }
         let edited = brought.and_then(|updated| updated.edited.as_deref());
-        if let Some(open) = edited.and_then(|script| scenarios::after_edit(&opened, script)) {
-            return Ok(open);
-        }
-        return Ok(scenarios::replay_scenario(&opened, args.search, None, searcher)?.in_words_of(&opened));
+        return replay_written(&opened, path, edited, args, searcher);
     }
 
     let recorded: FailureFile = json_of(text)
@@ -323,13 +197,51 @@ fn replay_as(
     let folder = path.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
     let others = if opened.ready.kind().has_places { known_besides(folder, &recorded) } else { Vec::new() };
 
-    let mut replayed = replay_failure(&opened, &recorded, args.search, &others, searcher);
-    let file = updated(&opened, recorded.clone(), &mut replayed, args, searcher);
+    let (mut replayed, renewed) = match outdated::search(&opened, Some(&recorded.check), args.search, searcher)? {
+        Some(mut searched) => {
+            let renewed = if args.update { searched.renewed(&recorded)? } else { None };
+            (Replayed { accepted: recorded.accepted.clone(), ..searched.replayed }, renewed)
+        }
+        None => (replay_failure(&opened, &recorded, args.search, &others, searcher), None),
+    };
+    let file = updated(&opened, renewed.unwrap_or_else(|| recorded.clone()), &mut replayed, args, searcher);
     if file != recorded {
         update(path, &file)?;
         mark_shared_controls(folder)?;
     }
     Ok(replayed)
+}
+
+/// Repeats the file of a scenario or a schedule. `edited` is the path of its script, if that has been edited.
+fn replay_written(
+    opened: &Opened,
+    path: &Path,
+    edited: Option<&str>,
+    args: &ReplayArgs,
+    searcher: Searcher,
+) -> Result<Replayed, Failure> {
+    let file = &opened.scenario.file;
+    // If the user has edited the script, that explains a change better than the version does.
+    if edited.is_none()
+        && let Some(mut searched) = outdated::search(opened, scenarios::expected_check(file), args.search, searcher)?
+    {
+        if args.update {
+            searched.update_schedule(path, searcher)?;
+        }
+        return Ok(searched.replayed);
+    }
+
+    let name = path.display();
+    if args.update {
+        warn_once(format!("{name} is not a failure file or an outdated schedule, so --update leaves it as it is"));
+    }
+    if args.search.is_some() && file.schedule.is_some() {
+        warn_once(format!("{name} is a schedule, which has no other seeds, so --search does not apply"));
+    }
+    if let Some(open) = edited.and_then(|script| scenarios::after_edit(opened, script)) {
+        return Ok(open);
+    }
+    Ok(scenarios::replay_scenario(opened, args.search, None, searcher)?.in_words_of(opened))
 }
 
 /// Applies `--update` and `--accept`.

@@ -13,7 +13,7 @@ use crate::shared::open::{Opened, no_seed_for_a_schedule, open};
 use crate::shared::output::{Failure, is_printing, print, print_data, print_report, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, IfStuck, if_stuck, listen};
-use crate::shared::stored_run::{warn_of_former_machines, warn_of_other_run};
+use crate::shared::stored_run::warn_of_other_run;
 use files::RunFiles;
 use losses::count_losses;
 use reasons::add_reasons;
@@ -66,7 +66,6 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let is_whole = !interrupt::is_set();
     let verdict = keep_verdict(&scenario, seed, &finished, args.json);
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
-    warn_of_former_machines(&scenario, &finished);
     crate::shared::scripts::warn_of_slips(&*ready, seed);
     if !args.json {
         record_violation(&*ready, seed, &mut finished);

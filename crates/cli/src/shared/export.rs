@@ -2,7 +2,7 @@
 
 use crate::shared::output::warn_once;
 use crate::shared::provenance::stamped;
-use serde_json::json;
+use serde_json::{Value, json};
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::run::schedule;
 use splitbrain_report::files::scenario;
@@ -25,9 +25,15 @@ pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -
     }
 
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
+    let mut file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
+    file.about = format!("The run of {} from seed {seed}, step by step. {}", scenario.id, file.about);
+    scenario::text(&stamped(played(&file)))
+}
+
+/// Returns the keys that a schedule needs.
+pub(crate) fn played(file: &ScenarioFile) -> Value {
     let mut played = json!({
-        "about": format!("The run of {} from seed {seed}, step by step. {}", scenario.id, file.about),
+        "about": file.about,
         "protocol": file.protocol,
         "nodes": file.nodes,
         "config": file.config,
@@ -38,7 +44,7 @@ pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -
     if !file.node_config.is_empty() {
         played["node_config"] = json!(file.node_config);
     }
-    scenario::text(&stamped(played))
+    played
 }
 
 /// Returns the scenario with every default filled in, including the configuration of the protocol, and with the faults

@@ -47,8 +47,11 @@ fn hash(path: &Path) -> Option<String> {
 }
 
 pub(crate) fn hash_of_scenario(scenario: &Value) -> String {
-    let keys =
-        scenario.as_object().into_iter().flatten().filter(|(key, _)| !["about", "source"].contains(&key.as_str()));
+    let keys = scenario
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(key, _)| !["about", "source", "written_by"].contains(&key.as_str()));
     format!(
         "{:032x}",
         Digest::of(&Value::Object(keys.map(|(key, value)| (key.clone(), value.clone())).collect()).to_string())

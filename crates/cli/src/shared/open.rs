@@ -3,7 +3,7 @@
 use crate::args::{Changes, ScenarioArgs};
 use crate::shared::catalog::Catalog;
 use crate::shared::output::{Failure, instead, say, warn_once};
-use crate::shared::stored_run::{warn_of_former_machines, warn_of_other_run};
+use crate::shared::stored_run::warn_of_other_run;
 use crate::shared::{host, read, scripts, set_aside, travel};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
@@ -158,7 +158,6 @@ pub(crate) fn no_seed_for_a_schedule(scenario: &Scenario, given: bool) -> Result
 
 /// Rejects the run of a schedule that has an impossible line, with advice.
 pub(crate) fn playable(scenario: &Scenario, finished: &Finished) -> Result<(), Failure> {
-    warn_of_former_machines(scenario, finished);
     let Ending::Unplayable(line) = &finished.summary.ending else { return Ok(()) };
     let advice = format!("`{}` says what to do", command("run", scenario, 0));
     let problem = Problem::at(format!("schedule[{}]", line.place), format!("unplayable: {}; {advice}", line.why));

@@ -1,9 +1,8 @@
 //! Says when the seed of a failure file, a branch or a link no longer gives the run that was stored.
 
 use crate::shared::output::warn_once;
-use crate::shared::provenance;
 use splitbrain_report::text::run::{permission, program, quoted_path};
-use splitbrain_scenario::{Finished, Scenario, Seed};
+use splitbrain_scenario::{Scenario, Seed};
 
 /// Why the run of a stored seed may not be the stored run.
 pub(crate) enum Doubt {
@@ -30,12 +29,11 @@ impl Doubt {
         }
 
         // A file that expects its failure cannot pass without it.
-        let expects_failure = file.expect.violates.is_some() || file.expect.stalls.is_some();
-        let is_of_other_version = match file.written_by() {
-            Some(version) => version != provenance::version(),
+        let is_of_other_version = match file.written_by {
+            Some(_) => file.other_version().is_some(),
             None => scenario.recorded_digest.is_some(),
         };
-        (is_of_other_version && !expects_failure).then_some(Doubt::OtherVersion)
+        (is_of_other_version && !file.expect.expects_failure()).then_some(Doubt::OtherVersion)
     }
 
     pub fn words(&self) -> &'static str {
@@ -56,12 +54,5 @@ impl Doubt {
 pub(crate) fn warn_of_other_run(scenario: &Scenario, seed: u64, digest: impl FnOnce() -> Option<String>) {
     if let Some(doubt) = Doubt::about(scenario, seed, digest) {
         doubt.warn(&scenario.origin, &quoted_path(&scenario.origin));
-    }
-}
-
-/// Warns if a schedule of servers has played only on the machines of an earlier release.
-pub(crate) fn warn_of_former_machines(scenario: &Scenario, finished: &Finished) {
-    if finished.observations.has_former_machines {
-        warn_once(format!("{}: this schedule plays on the simulated machines of an earlier release", scenario.origin));
     }
 }

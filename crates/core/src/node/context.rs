@@ -2,7 +2,7 @@
 
 use crate::node::external::{LogKind, LogLine, Surroundings};
 use crate::node::{
-    Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Revision, Span, Stable, StepEnv,
+    Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Span, Stable, StepEnv,
 };
 
 /// An action that a handler has asked for. The effects of a step form one list, in the order of the calls.
@@ -67,7 +67,6 @@ pub struct Context<'a, N: Node> {
     written: u32,
     /// Whether this step has sent a message. Later records are then not part of what that message can rely on.
     sent: bool,
-    revision: Revision,
     pub(super) surroundings: Option<&'a Surroundings>,
     /// The node of the cluster that a part knows as its first one.
     pub(super) first_node: NodeId,
@@ -77,15 +76,8 @@ impl<'a, N: Node> Context<'a, N> {
     /// Creates the context for one step.
     #[inline(always)]
     pub fn new(env: StepEnv<'a, N>) -> Self {
-        Context::of_revision(Revision::Current, env)
-    }
-
-    /// Creates the context for a step of a schedule, which an earlier release may have written.
-    #[doc(hidden)]
-    #[inline(always)]
-    pub fn of_revision(revision: Revision, env: StepEnv<'a, N>) -> Self {
         let first_node = NodeId::new(0);
-        Context { env, written: 0, sent: false, revision, surroundings: None, first_node }
+        Context { env, written: 0, sent: false, surroundings: None, first_node }
     }
 
     /// Adds what the machine of an external program needs.
@@ -99,12 +91,6 @@ impl<'a, N: Node> Context<'a, N> {
     #[doc(hidden)]
     pub fn surroundings(&self) -> Option<&'a Surroundings> {
         self.surroundings
-    }
-
-    /// Returns the revision of the protocol that this run follows.
-    #[doc(hidden)]
-    pub fn revision(&self) -> Revision {
-        self.revision
     }
 
     /// Returns the salt for the hash function that places keys. All nodes of a run have the same one. It is the seed if

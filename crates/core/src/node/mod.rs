@@ -51,7 +51,6 @@ mod planted;
 mod protocol;
 mod random;
 mod replayed;
-mod revision;
 mod rng;
 mod role;
 mod schema;
@@ -90,8 +89,6 @@ pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 #[doc(hidden)]
 pub use replayed::{Replayed, Seen};
-#[doc(hidden)]
-pub use revision::{FormerBehaviour, Revision};
 pub use rng::NodeRng;
 pub use role::NodeRole;
 pub use shadow::DurableShadow;

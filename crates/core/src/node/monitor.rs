@@ -26,8 +26,6 @@ pub struct Monitor {
     pub has_used_snapshot: Cell<bool>,
     /// Sentences about the slow starts that no snapshot can replace.
     pub cold_starts: RefCell<Vec<String>>,
-    /// Whether a schedule needs the machines of cb24a9e2, on which the start of a driver and `gettimeofday` take turns.
-    pub has_former_machines: bool,
     /// Whether the scenario allows servers to exit. They are then restarted from their first start on.
     pub allows_exits: bool,
     pub progress: Option<Progress>,

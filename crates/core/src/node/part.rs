@@ -106,7 +106,7 @@ impl<N: Node> Context<'_, N> {
         EffectBuffer(effects): &mut EffectBuffer<P>,
         step: impl FnOnce(&mut Context<P>) -> T,
     ) -> (T, Answers<P>) {
-        let (revision, surroundings, first_of_host) = (self.revision(), self.surroundings, self.first_node);
+        let (surroundings, first_of_host) = (self.surroundings, self.first_node);
         let env = self.env();
         let first = H::first_node(key, env.config, env.nodes);
         let part = StepEnv {
@@ -122,7 +122,7 @@ impl<N: Node> Context<'_, N> {
             disk_is_full: env.disk_is_full,
             shadow: None,
         };
-        let mut cx = Context::of_revision(revision, part);
+        let mut cx = Context::new(part);
         (cx.surroundings, cx.first_node) = (surroundings, NodeId::new((first_of_host.index() + first.index()) as u32));
 
         let value = step(&mut cx);

@@ -1,8 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{
-    BugCount, Feature, FormerBehaviour, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated,
-};
+use crate::node::{BugCount, Feature, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -166,10 +164,6 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// The keys of the configuration that the faults `join` and `leave` need. With `None`, the default, these faults
     /// work only if the family has such operations, and all nodes begin as the configuration says.
     const MEMBERS: Option<MemberKeys> = None;
-
-    /// The behaviours that stored schedules may need, with the latest one first.
-    #[doc(hidden)]
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[];
 
     /// Whether the nodes place keys with the salt of their context, so that each seed has its own placement.
     #[doc(hidden)]

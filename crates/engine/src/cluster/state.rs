@@ -11,7 +11,7 @@ use crate::observe::chronicle::Chronicle;
 use crate::observe::summary::RecordsLost;
 use crate::observe::trace::{Recording, TraceEvent};
 use splitbrain_core::node::external::Surroundings;
-use splitbrain_core::node::{Choices, Nanos, NodeId, Revision};
+use splitbrain_core::node::{Choices, Nanos, NodeId};
 use splitbrain_core::spec::oracle::Time;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
@@ -74,7 +74,6 @@ pub(crate) struct Cluster {
     clocks_differ: bool,
     /// Whether a schedule has let a timer expire early. The time then says nothing about what nodes may do.
     pub is_timeless: bool,
-    pub revision: Revision,
 }
 
 impl Cluster {
@@ -115,7 +114,6 @@ impl Cluster {
             clock_read: Cell::new(false),
             clocks_differ: false,
             is_timeless: false,
-            revision: Revision::Current,
         }
     }
 

@@ -102,7 +102,7 @@ pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
     needs: Needs,
     record: bool,
-    Blueprint { family, operations, build, revision, mut surroundings, .. }: Blueprint,
+    Blueprint { family, operations, build, mut surroundings, .. }: Blueprint,
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
 ) -> AnyOutcome {
     let salt = script.salt();
@@ -122,11 +122,10 @@ pub(in crate::run) fn play_with(
     let mut run = ScriptedRun {
         cluster: Cluster::new(judge, choices, script.immediate, record, &surroundings),
         nodes,
-        transport: ScriptedTransport::new(script.nodes, clients, revision),
+        transport: ScriptedTransport::new(script.nodes, clients),
         before_read_back: None,
         waits_for: None,
     };
-    run.cluster.revision = revision;
 
     let played = catch_panic(|| {
         if record {

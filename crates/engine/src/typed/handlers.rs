@@ -128,7 +128,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             disk_is_full: member.disk.is_full,
             shadow: Some(&mut member.disk.shadow),
         };
-        let cx = Context::of_revision(cluster.revision, env).within(&slot.surroundings);
+        let cx = Context::new(env).within(&slot.surroundings);
         (member.node.as_mut(), cx, &mut self.messages)
     }
 
@@ -234,7 +234,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             disk_is_full: member.disk.is_full,
             shadow: None,
         };
-        let mut cx = Context::of_revision(cluster.revision, env).within(&slot.surroundings);
+        let mut cx = Context::new(env).within(&slot.surroundings);
         member.node.as_mut().expect(IS_UP).on_synced(durable, &mut cx);
         self.exit(id, cluster, transport);
         self.carry_out_all(id, cluster, transport);

@@ -17,5 +17,9 @@ pub(crate) fn advice(scenario: &Scenario) -> Vec<String> {
         "to record it again, run the original scenario with `trace --format schedule`, `shrink` or `hunt`".to_owned(),
     ];
     lines.extend(scenario.file.source.iter().map(|source| format!("its source: {source}")));
+    if let Some(writer) = &scenario.file.written_by {
+        let command = writer.command.as_ref().map_or(String::new(), |command| format!(" with `{command}`"));
+        lines.push(format!("written by version {}{command}", writer.version));
+    }
     lines
 }

@@ -96,6 +96,11 @@ pub(crate) const ONLY_IF_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
 pub const STRICTER: [&str; 3] = ["no-deposed-reads", "no-deposed-proposals", "some-node-electable"];
 
 impl Expect {
+    /// Returns whether the run must end in a violation or a stall.
+    pub fn expects_failure(&self) -> bool {
+        self.violates.is_some() || self.stalls.is_some()
+    }
+
     /// The names of the expectations that a run can fail without violating an invariant.
     pub const BREAKABLE: &'static [&'static str] = &[
         "stalls",

@@ -3,6 +3,7 @@
 use crate::file::delays::{DiskSettings, SyncTime};
 use crate::file::expectations::Expectations;
 use crate::file::failures::Failures;
+use crate::file::stamp::WrittenBy;
 use crate::text::reader::read;
 use schemars::JsonSchema;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
@@ -30,6 +31,10 @@ pub struct ScenarioFile {
     /// The paper, incident or issue that the scenario is based on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
+    /// The version and the command that have written the file. With another version, a seed can give another run, and
+    /// a schedule skips the lines that no longer fit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written_by: Option<WrittenBy>,
     /// The name of the protocol. `splitbrain list protocols` lists them all.
     pub protocol: String,
     /// The number of nodes: 1 to 10,000.
@@ -97,6 +102,7 @@ impl ScenarioFile {
         "$schema",
         "about",
         "source",
+        "written_by",
         "protocol",
         "nodes",
         "config",

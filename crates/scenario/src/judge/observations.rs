@@ -8,9 +8,11 @@ use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::erased::Mark;
 use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
+use splitbrain_engine::observe::summary::Unplayable;
 use splitbrain_engine::observe::trace::LineSink;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_engine::run::nemesis::SharedNemesis;
+use std::fmt;
 use std::rc::Rc;
 
 /// The options of [`Runnable::run_with`](crate::Runnable::run_with). By default, all are off.
@@ -97,8 +99,8 @@ pub struct Observations {
     pub obstacle: Option<Obstacle>,
     /// Whether a driver or the cluster has started from a snapshot.
     pub has_used_snapshot: bool,
-    /// Whether a schedule of servers needed the machines of cb24a9e2.
-    pub has_former_machines: bool,
+    /// How the protocol has changed since another version wrote the schedule.
+    pub outdated: Option<Outdated>,
     /// Why no snapshot can replace a start, if this run is the first to learn that.
     pub cold_starts: Vec<String>,
     /// What programs have read although it is not simulated.
@@ -107,4 +109,29 @@ pub struct Observations {
     pub inputs: Inputs,
     /// The packets of servers, in the order of their times.
     pub packets: Vec<Captured>,
+}
+
+/// The sign that a protocol has changed since a schedule was written.
+#[derive(Clone, Debug)]
+pub struct Outdated {
+    /// The version that has written the schedule.
+    pub version: String,
+    /// `None` if all lines fit, but no longer lead to the stored failure.
+    pub first_impossible: Option<Unplayable>,
+}
+
+impl fmt::Display for Outdated {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let since = format!("has changed since version {} wrote this schedule", self.version);
+        match &self.first_impossible {
+            Some(line) => {
+                write!(
+                    f,
+                    "the protocol {since}, so from line {} on, only the lines that fit are played",
+                    line.place + 1
+                )
+            }
+            None => write!(f, "the protocol or a planted bug {since}: all lines fit, but the stored failure is gone"),
+        }
+    }
 }

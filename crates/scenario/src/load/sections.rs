@@ -5,7 +5,7 @@ use crate::file::scenario_file::ScenarioFile;
 use crate::load::check::check;
 use crate::load::resolve::Unresolved;
 use crate::load::scenario::{Scenario, id_of};
-use crate::load::{aliases, values};
+use crate::load::{aliases, migration, values};
 use crate::text::document::{Object, move_into};
 use crate::text::problem::Problem;
 use crate::text::sections::{lies_in, section};
@@ -30,7 +30,8 @@ impl Scenario {
         values::expand(&mut parts.keys, &mut parts.problems);
         let strays = parts.strays();
         let unresolved = Unresolved { faults: parts.part("faults"), read_early: Vec::new(), strays, workload };
-        let file = parts.file();
+        let mut file = parts.file();
+        migration::convert_writer(&mut file);
 
         // A bad entry has been removed, and so leaves a gap in its table.
         let Parts { mut problems, mut broken, .. } = parts;
@@ -90,6 +91,7 @@ impl Parts {
             schema: self.part("$schema"),
             about: about.unwrap_or_else(|| format!("A cluster runs {protocol}")),
             source: self.part("source"),
+            written_by: self.part("written_by"),
             protocol,
             nodes: self.needed("nodes").unwrap_or(1),
             config: self.part("config"),

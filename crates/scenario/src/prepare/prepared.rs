@@ -15,7 +15,7 @@ use crate::protocol::erased::{ConfigOf, Configured, ProtocolType};
 use crate::protocol::plan::faults_of;
 use crate::protocol::time_limits::{liveness_bounds, time_after_plan};
 use crate::text::problem::{Problem, ProblemKind, ScenarioError};
-use splitbrain_core::node::{Delays, FormerBehaviour, Harness, LONGEST, Leaders, Nanos, Protocol, SortedMap};
+use splitbrain_core::node::{Delays, Harness, LONGEST, Leaders, Nanos, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::catch_panic;
@@ -39,8 +39,6 @@ pub struct Prepared {
     pub(crate) limits: Vec<Limit>,
     /// The checks that do not count.
     pub except: Vec<String>,
-    /// The behaviour that the schedule was written for, if it is not the current one.
-    pub(crate) former: Option<FormerBehaviour>,
 }
 
 impl Prepared {
@@ -130,9 +128,7 @@ impl Prepared {
             except,
             scenario,
             declared,
-            former: None,
-        }
-        .migrated())
+        })
     }
 
     /// Returns the configuration. `N` must be the protocol of the scenario.

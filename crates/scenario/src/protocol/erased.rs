@@ -4,8 +4,7 @@ use crate::protocol::node_kind::NodeKind;
 use crate::text::reader::{ReadError, read};
 use serde_json::{Map, Value};
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, FinalReads, FormerBehaviour, Harness, MemberKeys, Nanos, Need, NodeRole, PlantedBug,
-    Protocol,
+    BugCount, Deadline, Delays, FinalReads, Harness, MemberKeys, Nanos, Need, NodeRole, PlantedBug, Protocol,
 };
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
@@ -22,7 +21,6 @@ pub struct ProtocolType {
     pub family: &'static Outline,
     pub(crate) bugs: &'static [PlantedBug],
     pub(crate) append: Option<&'static str>,
-    pub(crate) former_behaviours: &'static [FormerBehaviour],
     pub(crate) uses_salt: bool,
     pub(crate) members: Option<MemberKeys>,
     pub(crate) complete_config: fn(&mut Map<String, Value>, u32),
@@ -87,7 +85,6 @@ impl ProtocolType {
                 family: Outline::of::<N::Family>(),
                 bugs: N::BUGS,
                 append: N::APPEND,
-                former_behaviours: N::FORMER_BEHAVIOURS,
                 uses_salt: N::USES_SALT,
                 members: N::MEMBERS,
                 complete_config: N::complete_config,

@@ -33,8 +33,6 @@ pub struct NodeKind {
     pub samples_determinism: bool,
     /// Whether an experiment may choose the clients that suit its measure. A program was written for its own.
     pub varies_workload: bool,
-    /// Whether a schedule may need a former behaviour of the nodes. Releases do not change an external program.
-    pub has_former_behaviours: bool,
     /// Whether the lines of a trace can leave during the run. A run of programs begins again when it finds a yield
     /// point, and a sink cannot take anything back.
     pub streams_trace: bool,
@@ -114,7 +112,6 @@ impl NodeKind {
             has_opening: is_design && !harness.assumptions().timing,
             samples_determinism: is_design && harness.watcher().is_none(),
             varies_workload: is_model,
-            has_former_behaviours: is_model && !is_design,
             streams_trace: is_model,
             needs_programs: is_program,
             has_files: is_program,

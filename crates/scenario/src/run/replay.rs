@@ -59,7 +59,7 @@ struct RecordedSteps<'s> {
 impl RecordedSteps<'_> {
     fn play_with(&self, scenario: &Prepared, kept: &[usize], record: bool) -> Replayed {
         let playing = Playing { record, is_loose: self.is_loose, calm: self.calm };
-        let (outcome, steps) = self.steps.play(kept, playing, scenario.scripted_blueprint());
+        let (outcome, steps) = self.steps.play(kept, playing, scenario.config.blueprint());
         let AnyRun { summary, recording, .. } = scenario.judged(outcome);
         Replayed { summary, steps, recording }
     }
@@ -109,7 +109,7 @@ impl Prepared {
     /// Plays a schedule and skips its impossible lines.
     pub(crate) fn play_leniently(&self, lines: &[Line<AnyOp>], record: bool, blueprint: Blueprint) -> AnyOutcome {
         // Finding the steps plays the schedule too, so it needs the same yield points.
-        let mut rehearsal = self.scripted_blueprint();
+        let mut rehearsal = self.config.blueprint();
         rehearsal.surroundings.monitor = blueprint.surroundings.monitor.clone();
         let steps = AnySteps::of(self.script(lines, false), rehearsal);
 
@@ -139,7 +139,7 @@ impl Prepared {
                 lines.collect::<Result<Vec<_>, _>>()?
             }
         };
-        let steps = AnySteps::of(self.script(&lines, false), self.scripted_blueprint());
+        let steps = AnySteps::of(self.script(&lines, false), self.config.blueprint());
         let is_correct =
             |correct: &Prepared| !matches!(correct.run_from(seed, false).summary.ending, Ending::Violated(_));
         Ok(Box::new(RecordedSteps {
@@ -157,7 +157,6 @@ impl Prepared {
         let mut correct = Prepared::of(self.protocol(), scenario).ok()?;
         // A planted bug can switch checks off. Both runs must have the same ones.
         correct.except.clone_from(&self.except);
-        correct.former = self.former;
         Some(correct)
     }
 }

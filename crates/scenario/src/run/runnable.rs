@@ -207,7 +207,7 @@ impl Runnable for Prepared {
             .chain(self.declared.file.warning_of_early_fault())
             .chain(crate::file::delays::warnings(&self.scenario.file))
             .chain(self.remarks())
-            .chain(self.warning_of_migration())
+            .chain(self.warning_of_other_version())
             .chain(self.warning_of_early_timer())
             .collect()
     }

@@ -15,7 +15,7 @@ use serde_json::json;
 use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::monitor::Monitor;
-use splitbrain_core::node::{Chance, Delays, FormerBehaviour, Nanos, Need, Revision, within};
+use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, Transport, WorkloadConfig};
 use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
@@ -43,23 +43,15 @@ impl Prepared {
 
     /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
     pub fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
-        let is_unplayable = |run: &AnyRun| matches!(run.summary.ending, Ending::Unplayable(_));
-        let run = self.run_on_machines(seed, options, false);
-
-        // The timers in a schedule of servers need its machines. Servers must not start only because a file is read, so
-        // this choice cannot be made with that of a former protocol.
-        if is_unplayable(&run) && self.kind().takes_orders {
-            let former = self.run_on_machines(seed, options, true);
-            if !is_unplayable(&former) {
-                return former;
-            }
+        match self.scenario.other_version_of_schedule() {
+            Some(version) => self.play_stored(version, options),
+            None => self.run_on_machines(seed, options, self.scenario.file.lenient),
         }
-        run
     }
 
-    fn run_on_machines(&self, seed: u64, options: &mut RunOptions, has_former_machines: bool) -> AnyRun {
+    /// Makes one run. If it `is_lenient`, it skips the impossible lines of a schedule.
+    pub(super) fn run_on_machines(&self, seed: u64, options: &mut RunOptions, is_lenient: bool) -> AnyRun {
         let monitor = Rc::new(Monitor {
-            has_former_machines,
             allows_exits: self.except.iter().any(|check| check == KEEPS_RUNNING),
             logs_details: options.details,
             uses_snapshots: options.snapshots,
@@ -78,7 +70,7 @@ impl Prepared {
             surroundings.failpoints.borrow_mut().observed = options.places.then(Observed::default);
 
             let outcome = match &self.schedule {
-                Some(lines) => self.play(lines, options, &surroundings),
+                Some(lines) => self.play(lines, is_lenient, options, &surroundings),
                 None => self.run_timed(seed, options, &surroundings),
             };
             (outcome, surroundings.failpoints.take().observed)
@@ -87,7 +79,6 @@ impl Prepared {
         let mut run = self.with_limits(self.judged(outcome));
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
-        run.observations.has_former_machines = has_former_machines;
         run.observations.cold_starts = monitor.cold_starts.take();
         run.observations.obstacle = monitor.obstacle.take();
         run.observations.host_inputs = monitor.host_inputs.take();
@@ -114,13 +105,19 @@ impl Prepared {
         run_any(&setup, blueprint)
     }
 
-    fn play(&self, lines: &[Line<AnyOp>], options: &RunOptions, surroundings: &Surroundings) -> AnyOutcome {
+    fn play(
+        &self,
+        lines: &[Line<AnyOp>],
+        is_lenient: bool,
+        options: &RunOptions,
+        surroundings: &Surroundings,
+    ) -> AnyOutcome {
         // A schedule tells its story only while it is recorded.
         let record = options.record || options.story;
-        let mut blueprint = self.scripted_blueprint();
+        let mut blueprint = self.config.blueprint();
         blueprint.surroundings = surroundings.clone();
 
-        let play = if self.scenario.file.lenient { Self::play_leniently } else { Self::play_strictly };
+        let play = if is_lenient { Self::play_leniently } else { Self::play_strictly };
         let mut outcome = play(self, lines, record, blueprint);
         if !options.record {
             outcome.recording = None;
@@ -135,7 +132,7 @@ impl Prepared {
         if self.scenario.file.lenient || !self.kind().is_cheap_to_repeat {
             return None;
         }
-        let played = self.play_strictly(lines, false, self.scripted_blueprint());
+        let played = self.play_strictly(lines, false, self.config.blueprint());
         let early = played.early_timer.filter(|_| matches!(played.summary.ending, Ending::Violated(_)))?;
         Some(format!(
             "{}: a timer expires early, which a node that reads its clock rules out: {early}",
@@ -337,17 +334,6 @@ impl Prepared {
             return declared;
         }
         WorkloadConfig { clients: 0, bound: 0, rate: None, arrivals: None, ..declared }
-    }
-
-    /// Prepares the protocol for a schedule.
-    pub(crate) fn scripted_blueprint(&self) -> Blueprint {
-        self.blueprint_of(self.former)
-    }
-
-    pub(crate) fn blueprint_of(&self, former: Option<FormerBehaviour>) -> Blueprint {
-        let mut blueprint = self.config.blueprint();
-        blueprint.revision = former.map_or(Revision::Current, |former| former.revision);
-        blueprint
     }
 
     /// Prepares the protocol for a timed run.

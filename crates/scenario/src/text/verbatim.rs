@@ -17,5 +17,5 @@ pub(crate) fn reaches_program(path: &str) -> bool {
 /// Returns whether a path leads to a single text or word, in which brackets mean nothing.
 pub(crate) fn is_text(path: &str) -> bool {
     let is_entry = keys(path).rev().skip(usize::from(!path.ends_with('+'))).any(reaches_program);
-    is_entry || ["about", "source"].contains(&path)
+    is_entry || ["about", "source", "written_by.version", "written_by.command"].contains(&path)
 }

@@ -113,7 +113,7 @@ pub enum Hypothesis {
 
 impl Hypothesis {
     /// Returns the chance that so many seeds pass although it holds.
-    pub(super) fn chance_after(self, seeds: u64) -> PerMillion {
+    fn chance_after(self, seeds: u64) -> PerMillion {
         match self {
             Hypothesis::Measured(control) => control.chance_against(Rate::of(0, seeds / NARROWING)),
             Hypothesis::Assumed(one_in) => {

@@ -161,7 +161,7 @@ impl Server {
         cx: &Context<Self>,
     ) -> Result<Machine, StartError> {
         let mut options = cx.config().machine(commands, &self.plan, (cx.id(), cx.nodes()), number);
-        options.has_whole_vdso = !self.monitor.has_former_machines;
+        options.has_whole_vdso = true;
         // This command comes last, and must not change what the others see.
         options.commands.extend(self.errand(cx).and_then(Result::ok));
         machine::create(options, &cx.config().host, &self.monitor)

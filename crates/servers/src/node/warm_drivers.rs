@@ -63,7 +63,7 @@ impl Server {
         cx: &Context<Self>,
     ) -> Result<(Desk, Process), StartError> {
         let is_tidy = desk.as_ref().is_none_or(|desk| desk.machine.changes() == desk.initial_changes);
-        if is_tidy && !self.monitor.has_former_machines {
+        if is_tidy {
             // A snapshot must not change what counts as the work of a run.
             let work = self.monitor.work.get();
             let warm = self.warm_driver(cx);

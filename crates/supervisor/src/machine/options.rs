@@ -41,7 +41,7 @@ pub struct Options {
     pub limits: Limits,
     /// The kind of their processors.
     pub cpu: Cpu,
-    /// Whether `gettimeofday` and `time` need no system call. Older schedules count those calls.
+    /// Whether `gettimeofday` and `time` need no system call.
     pub has_whole_vdso: bool,
     /// The ID of the program's first process.
     pub first_process: u32,

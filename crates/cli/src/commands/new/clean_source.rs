@@ -1,18 +1,12 @@
-//! Removes the marks of planted bugs and of earlier releases from the source of a protocol.
+//! Removes the marks of planted bugs from the source of a protocol.
 //!
 //! The source is formatted by rustfmt, so indentation shows where a statement ends.
 
 use splitbrain_registry::{Source, SourceFile};
 
-/// The beginnings of the statements that a copy lacks. `splitbrain_core::marks` defines the first two.
-const MARKS: [&str; 6] = [
-    "planted!(",
-    "formerly!(",
-    "use splitbrain_core::marks",
-    "const FORMER_BEHAVIOURS",
-    "const HEARS_SYNCS",
-    "splitbrain_core::former_names!",
-];
+/// The beginnings of the statements that a copy lacks. `splitbrain_core::marks` defines the first.
+const MARKS: [&str; 4] =
+    ["planted!(", "use splitbrain_core::marks", "const HEARS_SYNCS", "splitbrain_core::former_names!"];
 
 /// The paths of the inner crates, each with the path under which the crate `splitbrain` exports it.
 const PATHS: [(&str, &str); 4] = [
@@ -119,7 +113,7 @@ fn fits() -> bool {
 fn send() {
     write();
 
-    formerly!(cx, Revision::First => return);
+    planted!(cx, Bug::C => return);
 }
 ";
         let source = Source { protocol: "p", node: "P", scenarios: &[], files: &[] };

@@ -1,6 +1,6 @@
 //! Turns the search around a stored failure into an answer, and says what that rests on.
 
-use super::{Answer, Replayed};
+use super::answer::{Answer, Replayed};
 use crate::shared::control::Searcher;
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::QUOTE;
@@ -139,7 +139,6 @@ fn weigh_seeds(stored: &Stored, findings: &Findings, replayed: &mut Replayed) ->
     };
     let passed = format!("{}; {} could have shown it; {basis}", effort(findings), count(findings.tested, "other seed"));
 
-    replayed.chance = stored.seeds_needed().map(|_| stored.chance_of_miss(findings.tested));
     match stored.seeds_needed() {
         None => cannot_tell([passed, "with that program, `replay --update --search SEEDS` measures more".to_owned()]),
         Some(needed) if findings.tested >= needed => (Answer::Fixed, "no longer fails", vec![passed]),

@@ -1,7 +1,7 @@
 //! Repeats scenarios and schedules, which have no control.
 
+use super::answer::{Answer, Replayed};
 use super::judgement::{INTERRUPTED, judge};
-use super::{Answer, Replayed};
 use crate::shared::control::Searcher;
 use crate::shared::open::{Opened, chosen_seed, playable};
 use crate::shared::output::Failure;
@@ -27,7 +27,7 @@ pub(super) fn replay_scenario(
     let finished = ready.run(seed, false);
     playable(&opened.scenario, &finished)?;
 
-    if let Some(check) = file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled")) {
+    if let Some(check) = expected_check(file) {
         let stored = Stored { ready, seed, check, evidence: None, struck: None, control: None };
         return Ok(judge(searcher, &stored, Surroundings { entry: opened.entry, known: &[] }, &finished, seeds, None));
     }
@@ -59,6 +59,11 @@ pub(super) fn replay_scenario(
             Replayed { details, runs: others + 1, ..first }
         }
     }))
+}
+
+/// Returns the check that a scenario expects to fail, or `stalled`.
+pub(super) fn expected_check(file: &ScenarioFile) -> Option<&str> {
+    file.expect.violates.as_deref().or(file.expect.stalls.as_ref().map(|_| "stalled"))
 }
 
 /// Judges one run of a scenario that expects no failure.

@@ -99,10 +99,15 @@ struct Traits {
     signature: &'static str,
 }
 
-/// Matches the stamp that [`crate::shared::provenance`] gives the scenarios of these commands.
+/// Matches the stamp that [`crate::shared::provenance`] gives the scenarios of these commands. Up to
+/// 077ffa20, it was a part of `source`.
 macro_rules! stamp_of {
     ($commands:literal) => {
-        concat!(r#"\n  "source": ".*written by version \d.* with `('[^']*'|\S+) ("#, $commands, r")\b")
+        concat!(
+            r#"\n  ("written_by": \{.* "command": "|"source": ".*written by version \d.* with `)('[^']*'|\S+) ("#,
+            $commands,
+            r")\b"
+        )
     };
 }
 
@@ -130,8 +135,8 @@ impl Format {
             Format::Junit => text("a JUnit report", r#"^<\?xml .*\n<testsuite name="splitbrain" "#),
             Format::Graph => text("a graph for Graphviz", r"^digraph anomalies \{\n  node \[shape=box\];\n"),
             Format::ManPage => text("a man page", r#"^(\..*\n)*\.TH splitbrain\S* 1 +"splitbrain "#),
-            Format::Shrunk => text("a shrunk failure", stamp_of!("hunt|shrink|sweep|explore")),
-            Format::Schedule => text("the schedule of a run", stamp_of!("run|trace")),
+            Format::Shrunk => text("a shrunk failure", stamp_of!("hunt|shrink|sweep|explore|replay")),
+            Format::Schedule => text("the schedule of a run", stamp_of!("run|trace|replay")),
             Format::MeasuredRun => text("the scenario of a measured run", MEASURED_RUNS),
             Format::Archive => {
                 file("a packed failure", &["gz", "tgz"], r#"(?s)^failure\.json\x00.{499}\{\n  "engine": "splitbrain "#)

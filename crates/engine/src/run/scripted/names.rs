@@ -2,7 +2,7 @@
 
 use crate::observe::message_names::write_kind;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{NodeId, Revision};
+use splitbrain_core::node::NodeId;
 use std::fmt::Debug;
 
 /// A kind of message, a timer or a kind of timer.
@@ -43,13 +43,12 @@ impl Names {
         })
     }
 
-    /// The first schedules had one kind for all messages of inner logs, which now have a scope, as in `g3:Vote`.
-    pub fn add_kind_of(&mut self, message: &dyn Debug, revision: Revision) -> Name {
+    pub fn add_kind_of(&mut self, message: &dyn Debug) -> Name {
         let mut kind = std::mem::take(&mut self.kind);
         kind.clear();
         write_kind(&mut kind, message);
 
-        let name = self.add(if revision == Revision::First && kind.contains(':') { "Log" } else { &kind });
+        let name = self.add(&kind);
         self.kind = kind;
         name
     }

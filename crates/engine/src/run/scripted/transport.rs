@@ -12,7 +12,7 @@ use crate::run::schedule::timer_name;
 use crate::run::scripted::names::{Channel, Name, Names};
 use crate::run::scripted::origins::{Origins, TimerKind, kind_of_timer};
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap, Span};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, Span};
 use std::collections::VecDeque;
 use std::fmt::Debug;
 
@@ -56,11 +56,10 @@ pub(in crate::run) struct ScriptedTransport {
     pub cuts: Vec<(Vec<NodeId>, Vec<NodeId>)>,
     pub traffic: Traffic,
     pub clients: PlayedClients,
-    revision: Revision,
 }
 
 impl ScriptedTransport {
-    pub fn new(nodes: u32, clients: PlayedClients, revision: Revision) -> Self {
+    pub fn new(nodes: u32, clients: PlayedClients) -> Self {
         ScriptedTransport {
             names: Names::default(),
             in_flight: Lookup::new(),
@@ -76,7 +75,6 @@ impl ScriptedTransport {
             cuts: Vec::new(),
             traffic: Traffic::default(),
             clients,
-            revision,
         }
     }
 
@@ -111,7 +109,7 @@ impl ScriptedTransport {
 
 impl Transport for ScriptedTransport {
     fn send(&mut self, _: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
-        let channel = Channel { from, to, kind: self.names.add_kind_of(message, self.revision) };
+        let channel = Channel { from, to, kind: self.names.add_kind_of(message) };
         self.traffic.sent += 1;
         let carried = self.carried.entry((from, to)).or_default();
         *carried += 1;

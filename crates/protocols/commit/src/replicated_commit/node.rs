@@ -9,9 +9,8 @@ use crate::replicated_commit::{
     via_raft,
 };
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, Node, NodeId,
-    NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, StateConstraint,
-    schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Leaders, Nanos, Need, Node, NodeId, NodeRole,
+    NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Site, Txn};
 use splitbrain_families::consensus::Ballot;
@@ -219,14 +218,6 @@ impl Protocol for ReplicatedCommit {
     const SOURCE: &'static str =
         "Gray & Lamport 2006, section 4, sites vote in ballot 0; Corbett et al. 2012 (Spanner), 4.2.1";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
-        FormerBehaviour {
-            revision: Revision::First,
-            difference: "all messages of Raft groups are called `Log`",
-            is_mistake: false,
-        },
-        FormerBehaviour { revision: Revision::Third, difference: "a congested site sheds no load", is_mistake: true },
-    ];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["ballot_timeout", "bugs", "decision_timeout", "raft", "vote_timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 7, 3];

@@ -10,8 +10,7 @@ use splitbrain_consensus::hosted;
 use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Harness, Nanos, Need, PlantedBug, Protocol, Revision,
-    Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, Harness, Nanos, Need, PlantedBug, Protocol, Span, schema_of,
 };
 use splitbrain_families::atomic_commit::Key;
 use splitbrain_parts::quorum::majority;
@@ -121,11 +120,6 @@ impl Protocol for ShardedLog {
         "raft",
         "retry",
     ]);
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Third,
-        difference: "a leader of Multi-Paxos writes each commit index at once",
-        is_mistake: false,
-    }];
     const SIZES: &'static [u32] = &[5, 3, 7, 12];
     const NOT_EXPLORED: Option<&'static str> =
         Some("repeated messages make its logs grow without a limit; explore `raft` or `multi-paxos` instead");

@@ -6,7 +6,7 @@ use super::shards::Phase;
 use super::{Bug, ShardedLog, Via};
 use crate::families::sharded_store::Group;
 use splitbrain_consensus::hosted::{Next, Replica};
-use splitbrain_core::node::{Context, Revision};
+use splitbrain_core::node::Context;
 
 #[derive(Clone, Debug)]
 pub struct Member {
@@ -77,7 +77,7 @@ impl Member {
 
     /// Handles a command that another node has sent to all replicas.
     pub fn on_command(&mut self, command: Command, cx: &mut Context<ShardedLog>) {
-        if self.leads() || cx.revision() <= Revision::Sixth {
+        if self.leads() {
             return self.propose(command, cx);
         }
 

@@ -4,7 +4,7 @@ use crate::parts::participant::Refusal;
 use crate::three_phase_commit::state::{node_of, site_of};
 use crate::three_phase_commit::voting::own_site;
 use crate::three_phase_commit::{Bug, Message, Round, State, ThreePhaseCommit, Timer};
-use splitbrain_core::node::{Context, NodeId, Revision, SortedMap};
+use splitbrain_core::node::{Context, NodeId, SortedMap};
 use splitbrain_families::atomic_commit::{CommitFact, Decision, Site, Txn};
 impl ThreePhaseCommit {
     /// Considers the coordinator crashed, and nominates the first site that is not. The message is needed because that
@@ -84,7 +84,7 @@ impl ThreePhaseCommit {
     pub(super) fn on_state_request(&mut self, from: NodeId, txn: Txn, cx: &mut Context<Self>) {
         let Some(state) = self.state_of_the_living(txn, cx) else { return };
         let (own, asks) = (own_site(cx), site_of(from));
-        if asks < Some(own) && cx.revision() > Revision::Sixth && gives_way(cx) {
+        if asks < Some(own) && gives_way(cx) {
             self.end_round(txn, cx);
         }
         if let Some(watch) = self.watched.get_mut(&txn) {
@@ -103,7 +103,7 @@ impl ThreePhaseCommit {
 
         // This site took over because its nomination was lost, not because the nominated site has crashed.
         let is_undecided = matches!(state, State::Uncertain | State::Committable);
-        if site < own_site(cx) && is_undecided && cx.revision() > Revision::Sixth && gives_way(cx) {
+        if site < own_site(cx) && is_undecided && gives_way(cx) {
             self.end_round(txn, cx);
             cx.send(from, Message::Nominate { txn });
             return cx.set_timer(Timer::Doubt(txn), cx.config().timeout);
@@ -146,7 +146,7 @@ impl ThreePhaseCommit {
         // This site may have become committable since it began the round.
         let has_changed = |state: &State| round.reports.get(&own_site(cx)) != Some(state);
         let state = cx.stable().state(txn).filter(has_changed);
-        if let Some(state) = state.filter(|_| cx.revision() > Revision::Sixth && gives_way(cx)) {
+        if let Some(state) = state.filter(|_| gives_way(cx)) {
             round.reports.insert(own_site(cx), state);
         }
         let has = |state| round.reports.values().any(|reported| *reported == state);

@@ -6,7 +6,7 @@
 //! compacted slot, and a candidate must catch up to it before it leads.
 
 use crate::multi_paxos::{Change, Message, MultiPaxos, Snapshot};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::LogFact;
 
@@ -49,7 +49,6 @@ impl MultiPaxos {
         }
         planted!(cx, Bug::SnapshotHidesTerm if self.leads_changing_members() =>
             return self.install_as_leader(snapshot, cx));
-        formerly!(cx, Revision::Sixth if self.is_leader() => return self.install_as_leader(snapshot, cx));
         if self.may_learn_up_to(snapshot.index, cx) {
             self.install(snapshot, cx);
         }

@@ -2,7 +2,7 @@
 
 use crate::multi_paxos::reconfiguration::Heard;
 use crate::multi_paxos::{Change, Message, MultiPaxos, Phase1, Role, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId, SortedMap, SortedSet};
 use splitbrain_families::replicated_log::{Entry, Index, LogFact, Term};
 use splitbrain_parts::reads::PendingReads;
@@ -134,7 +134,6 @@ impl MultiPaxos {
     /// A late promise can name compacted slots that the leader has not filled, and now must not.
     fn step_down_if_compacted(&mut self, compacted: Index, cx: &mut Context<Self>) {
         planted!(cx, Bug::LeaderWaitsForSnapshot if self.leads_behind(compacted) => return);
-        formerly!(cx, Revision::Sixth => return);
         self.step_down_if_lagging(compacted, cx);
     }
 

@@ -1,7 +1,6 @@
 //! Chosen slots: how leaders and followers learn of them, and the state machine (PMMC, section 2.3, replicas).
 
 use crate::multi_paxos::{Change, Message, MultiPaxos, Role};
-use splitbrain_core::marks::formerly;
 use splitbrain_core::node::{Context, NodeId, Outcome};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
 use splitbrain_parts::machine::Answer;
@@ -69,7 +68,6 @@ impl MultiPaxos {
         let mut known = self.commit_index;
         for (index, entry) in slots {
             if index == known.next() {
-                formerly!(cx, Revision::Sixth => self.step_down_if_behind(entry.term, cx));
                 cx.write(Change::Decide { index, entry });
                 known = index;
             }
@@ -89,7 +87,6 @@ impl MultiPaxos {
     /// A leader never does: its followers would take its commit index for a proof that its own proposals were chosen.
     /// It learns from their votes. If it has not even proposed a slot that is chosen, it lags, and steps down.
     pub(super) fn may_learn_up_to(&mut self, chosen: Index, cx: &mut Context<Self>) -> bool {
-        formerly!(cx, Revision::Sixth => return true);
         self.step_down_if_lagging(chosen, cx);
         !matches!(self.role, Role::Leader { .. })
     }
@@ -116,9 +113,7 @@ impl MultiPaxos {
 
         // A leader writes the index with its next proposal. A sync of its own would make that proposal, and the
         // heartbeats behind it, wait for two syncs. On slow disks, the followers would time out.
-        let writes_now = !matches!(self.role, Role::Leader { .. });
-        formerly!(cx, Revision::Third => let writes_now = true);
-        if writes_now {
+        if !matches!(self.role, Role::Leader { .. }) {
             self.write_commit(cx);
         }
 

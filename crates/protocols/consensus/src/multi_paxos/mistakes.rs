@@ -1,7 +1,6 @@
-//! Code that only planted bugs and former behaviours use.
+//! Code that only planted bugs use.
 
 use crate::multi_paxos::{Change, MultiPaxos, Role, Snapshot};
-use splitbrain_core::marks::formerly;
 use splitbrain_core::node::Context;
 use splitbrain_families::replicated_log::Term;
 
@@ -20,14 +19,13 @@ impl MultiPaxos {
             self.step_down_if_behind(snapshot.term, cx);
             cx.write(Change::Install { snapshot });
             self.load_snapshot(cx);
-            self.skip_learnt_slots(cx);
+            self.skip_learnt_slots();
             self.advance_window(cx);
         }
     }
 
     /// Stops leading when a command of a higher term was chosen.
-    pub(super) fn step_down_if_behind(&mut self, term: Term, cx: &mut Context<Self>) {
-        formerly!(cx, Revision::Second if self.members.is_none() => return);
+    fn step_down_if_behind(&mut self, term: Term, cx: &mut Context<Self>) {
         if term > cx.stable().promised && self.is_leader() {
             self.preempted_by = self.preempted_by.max(term);
             self.become_follower(cx);
@@ -35,17 +33,12 @@ impl MultiPaxos {
     }
 
     /// Lets a leader go on after the slots that it has learned from other nodes.
-    pub(super) fn skip_learnt_slots(&mut self, cx: &Context<Self>) {
+    fn skip_learnt_slots(&mut self) {
         let known = self.commit_index.next();
         let Role::Leader { next, votes, phase1, .. } = &mut self.role else { return };
-
-        let skips = self.members.is_some() || *next < known;
-        formerly!(cx, Revision::Second => let skips = self.members.is_some());
-        if skips {
-            *next = known.max(*next);
-            *votes = votes.split_off(&known);
-            phase1.reported = phase1.reported.split_off(next);
-        }
+        *next = known.max(*next);
+        *votes = votes.split_off(&known);
+        phase1.reported = phase1.reported.split_off(next);
     }
 
     /// Whether the node leads and has something to propose.

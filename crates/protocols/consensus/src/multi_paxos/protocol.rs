@@ -1,7 +1,6 @@
 //! What splitbrain needs to know about Multi-Paxos to run it: its options, its quorums and its limits on time.
 
 use crate::multi_paxos::{Config, MultiPaxos, bugs, features};
-use splitbrain_core::marks::{FormerBehaviour, Revision};
 use splitbrain_core::node::sign::Sign;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Harness, MemberKeys, Nanos, Need, PlantedBug, Protocol, StateConstraint,
@@ -14,18 +13,6 @@ impl Protocol for MultiPaxos {
     const SOURCE: &'static str =
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
-        FormerBehaviour {
-            revision: Revision::Third,
-            difference: "a leader writes each commit index at once",
-            is_mistake: false,
-        },
-        FormerBehaviour {
-            revision: Revision::Second,
-            difference: "a leader stays in office when a higher term has chosen a slot",
-            is_mistake: true,
-        },
-    ];
     const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("voters", "membership"));
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["batch", "bootstrap", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);

@@ -20,7 +20,7 @@
 //!   acceptor that knows of the removal sends the chosen slots instead. Removed nodes therefore disturb no leader.
 
 use crate::multi_paxos::{Message, MultiPaxos, Role, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Nanos, NodeId};
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
@@ -92,8 +92,6 @@ impl MultiPaxos {
             members.forget_before(known);
         }
 
-        formerly!(cx, Revision::Sixth => self.skip_learnt_slots(cx));
-
         self.lead_if_promised(cx);
         if let Role::Leader { .. } = self.role {
             if !self.is_member(cx.id()) {
@@ -146,12 +144,10 @@ impl MultiPaxos {
         let Some(next) = (if membership.single { step } else { step.map(|_| wanted) }) else { return };
         let (next, me) = (Configuration::of(next), cx.id());
         let Role::Leader { heard, waiting, .. } = &mut self.role else { return };
-        let recent = heard.clone();
-        formerly!(cx, Revision::Sixth => *heard = Heard::default());
 
         // Only one change waits for a slot at a time. Otherwise they could pile up without end.
         let waits = waiting.iter().any(|command| matches!(command, Command::Reconfigure(..)));
-        if !waits && next.is_quorum(|node| node == me || recent.has(node)) {
+        if !waits && next.is_quorum(|node| node == me || heard.has(node)) {
             waiting.push_back(Command::Reconfigure(next, cx.config().change_after()));
             self.fill(cx);
         }
@@ -167,7 +163,6 @@ impl MultiPaxos {
     /// Counts a heartbeat, and forgets the nodes that have been silent for a whole election timeout. Spare nodes speak
     /// only that often.
     pub(super) fn forget_silent_nodes(&mut self, cx: &Context<Self>) {
-        formerly!(cx, Revision::Sixth => return);
         let (Some(_), Role::Leader { heard, .. }) = (&self.members, &mut self.role) else { return };
         heard.age += cx.config().heartbeat;
         if heard.age >= cx.config().election_timeout.max {

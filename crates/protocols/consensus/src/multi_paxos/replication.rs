@@ -1,7 +1,7 @@
 //! Phase 2: a leader proposes commands and collects votes (PMMC, section 2.2, commanders).
 
 use crate::multi_paxos::{Change, Message, MultiPaxos, Role, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 use splitbrain_parts::quorum::Tally;
@@ -144,7 +144,6 @@ impl MultiPaxos {
         // Before a change of members, the leader must know who is alive.
         let answers = !accepted.is_empty() || self.members.is_some();
         planted!(cx, Bug::HeartbeatUnanswered => let answers = !accepted.is_empty());
-        formerly!(cx, Revision::Sixth => let answers = !accepted.is_empty());
         if answers {
             cx.send(from, Message::Accepted { term, slots: accepted });
         }

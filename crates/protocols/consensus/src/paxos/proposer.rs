@@ -1,7 +1,7 @@
 //! The proposer (section 2.2, phases 1 and 2; section 2.4 on progress).
 
 use crate::paxos::{Change, Message, Paxos, Phase, Proposal, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Nanos, NodeId, Span};
 use splitbrain_families::consensus::{Ballot, ConsensusFact, Decree, Value, Vote};
 use splitbrain_parts::quorum::Tally;
@@ -114,7 +114,6 @@ impl Paxos {
         let Some(value) = value else {
             // No value was chosen in a lower ballot, and no client has proposed one. The proposer tries again later.
             proposal.phase = Phase::Idle;
-            formerly!(cx, Revision::Sixth => return);
 
             // Each of its ballots preempts a proposer that has a value, so it backs off as after a rejection.
             if let Some(first) = cx.config().backoff {

@@ -9,7 +9,7 @@
 use crate::raft::disk::LogPosition;
 use crate::raft::election::Campaign;
 use crate::raft::{Config, Extras, Message, Raft, Role, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::Term;
 use splitbrain_parts::quorum::Tally;
@@ -77,7 +77,6 @@ impl Raft {
         let is_any_behind = self.commit_index < self.leader_commit || log < cx.stable().last_position();
         let may_be_removed = !self.is_voter(candidate) || is_any_behind && self.may_have_changed_members(cx);
         planted!(cx, Bug::RemovedNodeHeeded => let may_be_removed = false);
-        formerly!(cx, Revision::Sixth => let may_be_removed = false);
         may_be_removed
     }
 
@@ -90,7 +89,6 @@ impl Raft {
     /// its start. It may have heard from a leader just before a crash, and its vote could break that leader's lease.
     pub(super) fn remember_leader(&mut self, cx: &mut Context<Self>) {
         let may_meet_removed = cx.config().membership.is_some();
-        formerly!(cx, Revision::Sixth => let may_meet_removed = false);
         if cx.config().pre_vote || cx.config().check_quorum || may_meet_removed {
             self.has_recent_leader = true;
             cx.set_timer(Timer::Recency, cx.config().election_timeout.min);

@@ -2,7 +2,7 @@
 
 use crate::raft::disk::LogPosition;
 use crate::raft::{Change, Extras, Message, Progress, Raft, Role, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId, SortedSet};
 use splitbrain_families::replicated_log::{Command, Index, LogFact, Term};
 use splitbrain_parts::quorum::Tally;
@@ -87,7 +87,6 @@ impl Raft {
     /// Lets a candidate with a better log go first. While the members change, it may not be among this node's voters.
     /// It then never hears of this node's elections, and its term is never the higher one.
     fn give_way_to(&mut self, candidate_log: LogPosition, cx: &mut Context<Self>) {
-        formerly!(cx, Revision::Sixth => return);
         let is_candidate = matches!(self.role, Role::Candidate { .. });
         if is_candidate && self.configuration.is_some() && candidate_log > cx.stable().last_position() {
             self.reset_election_timer(cx);

@@ -2,7 +2,6 @@
 
 use crate::raft::disk::LogPosition;
 use crate::raft::{Message, Raft, Role, Timer};
-use splitbrain_core::marks::formerly;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::Term;
 
@@ -30,9 +29,7 @@ impl Raft {
 
     /// A follower must hear from its leader even if its pipeline is stuck, so heartbeats are messages of their own.
     pub(super) fn has_bare_heartbeats(cx: &Context<Self>) -> bool {
-        let has_bare_heartbeats = Self::pipelines(cx);
-        formerly!(cx, Revision::Sixth => let has_bare_heartbeats = false);
-        has_bare_heartbeats
+        Self::pipelines(cx)
     }
 
     fn send_bare_heartbeats(&mut self, cx: &mut Context<Self>) {

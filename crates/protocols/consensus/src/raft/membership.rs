@@ -15,7 +15,7 @@
 
 use crate::raft::state::{CatchUpRound, LatestConfiguration};
 use crate::raft::{Message, Raft, Role, Timer};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Configuration, Index, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
@@ -153,7 +153,6 @@ impl Raft {
             // The administrator has changed its mind about the learners.
             let has_learners = !members.learners.is_empty();
             planted!(cx, Bug::LearnerStays if has_learners => return None);
-            formerly!(cx, Revision::Sixth => return None);
             return has_learners.then(|| Configuration::of(wanted));
         }
         if cx.config().membership.as_ref().is_some_and(|membership| membership.single) {
@@ -172,8 +171,6 @@ impl Raft {
         // The first round of a term begins before the leader knows what is committed.
         let target = target.max(*begins).max(self.configuration.map_or(Index(0), |latest| latest.index));
         planted!(cx, Bug::LatestCommitAwaited => let target = self.commit_index);
-        formerly!(cx, Revision::Sixth => let target = self.commit_index);
-        formerly!(cx, Revision::Sixth => let answered = wanted);
         let is_alive = |node: NodeId| node == cx.id() || answered.has(node);
         let keeps_up = |node: NodeId| is_alive(node) && progress[node.index()].matched >= target;
         let is_ready = newcomers.nodes().all(keeps_up) && Configuration::of(wanted).is_quorum(keeps_up);

@@ -16,7 +16,7 @@
 //! What is left out: followers do not answer reads. They redirect clients to the leader.
 
 use crate::raft::{Message, Raft, Reads, Role};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::Term;
 use splitbrain_families::store::{Key, Reply};
@@ -78,7 +78,6 @@ impl Raft {
     /// If the voters have changed, the answers so far may be a quorum, and no further one need come.
     fn count_round_again(&mut self, cx: &mut Context<Self>) {
         planted!(cx, Bug::RoundNotCountedAgain => return);
-        formerly!(cx, Revision::Sixth => return);
         if matches!(&self.role, Role::Leader { extras, .. } if extras.readings.is_under_way()) {
             self.end_round_if_confirmed(cx);
         }
@@ -95,7 +94,6 @@ impl Raft {
         // round of its new term.
         let confirmed = if term == current_term { round } else { 0 };
         planted!(cx, Bug::OldRoundConfirmed => let confirmed = round);
-        formerly!(cx, Revision::Fifth => let confirmed = round);
         cx.send(from, Message::Confirmed { term: current_term, round: confirmed });
     }
 

@@ -2,7 +2,7 @@
 
 use crate::raft::disk::LogPosition;
 use crate::raft::{Change, Message, Progress, Raft, Role};
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 
@@ -93,14 +93,11 @@ impl Raft {
     fn last_index_for(&self, peer: NodeId, cx: &Context<Self>) -> Index {
         let is_learner = !self.is_voter(peer);
         planted!(cx, Bug::LearnerGetsUncommitted => let is_learner = false);
-        formerly!(cx, Revision::Sixth => let is_learner = false);
         if is_learner { self.commit_index } else { cx.stable().last_index() }
     }
 
     pub(super) fn pipelines(cx: &Context<Self>) -> bool {
-        let pipelines = cx.config().max_inflight.is_some_and(|max_inflight| max_inflight > 1);
-        formerly!(cx, Revision::Fifth => let pipelines = false);
-        pipelines
+        cx.config().max_inflight.is_some_and(|max_inflight| max_inflight > 1)
     }
 
     /// Returns whether a follower gets each entry only once. Until the leader knows where their logs match, it cannot
@@ -155,7 +152,6 @@ impl Raft {
         // For the same reason, the follower acknowledges only what this message has matched, and what is committed. A
         // leader that has gone back too far then need not send all that again.
         let matched = last_new.max(self.commit_index);
-        formerly!(cx, Revision::Sixth => let matched = last_new);
         let response = Message::AppendResponse { term: current_term, success: true, index: matched };
         planted!(cx, Bug::AcknowledgesOwnLastIndex => let response =
             Message::AppendResponse { term: current_term, success: true, index: cx.stable().last_index() });
@@ -166,7 +162,6 @@ impl Raft {
     pub(super) fn reject_stale_leader(leader: NodeId, cx: &mut Context<Self>) {
         let index = cx.stable().last_index();
         planted!(cx, Bug::OldRejectionRestartsLog => let index = Index(0));
-        formerly!(cx, Revision::Sixth => let index = Index(0));
         cx.send(leader, Message::AppendResponse { term: cx.stable().term, success: false, index });
     }
 
@@ -249,7 +244,6 @@ impl Raft {
 
         // Answers can be repeated or overtaken, so matchIndex only grows.
         if index <= follower.matched {
-            formerly!(cx, Revision::Sixth => return);
             if self.join_catch_up_round(from) {
                 self.advance_membership(cx);
             }
@@ -295,7 +289,6 @@ impl Raft {
 
         // No message of this term can fail so late in the log, so the answer is about one of an earlier term.
         let is_news = hint < follower.next.max(begins);
-        formerly!(cx, Revision::Sixth => let is_news = true);
         if !is_news {
             return;
         }
@@ -303,7 +296,6 @@ impl Raft {
         // The paper's disks never fail. But a log that is empty may have been replaced, and then its acknowledgements
         // no longer hold. If the answer is only late, the next one says so.
         let is_empty = hint == Index(1);
-        formerly!(cx, Revision::Sixth => let is_empty = false);
         if is_empty {
             follower.matched = Index(0);
         }

@@ -4,7 +4,7 @@ use super::Bug;
 use super::message::{Intent, Location, Lookup, Message, ToClient, ToMaster, ToServer};
 use super::node::{Cx, Duty, Timer};
 use crate::families::chunked_files::{Block, Extent, FileFact, Op, Path, Reply};
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_parts::waiting::Waiting;
 
 const ATTEMPTS_MAX: u32 = 50;
@@ -73,12 +73,9 @@ impl Client {
     pub fn on_request(&mut self, request: RequestId, op: Op, cx: Cx) {
         let config = cx.config();
         let now = cx.now();
-        let revision = cx.revision();
-        let never_expires = || config.bugs.makes(Bug::CacheNeverExpires);
 
         // An old location can name a stale replica, or a chunk that the file no longer has.
-        self.cache
-            .retain(|_, (since, _)| now < *since + config.cache || (revision <= Revision::Second && never_expires()));
+        self.cache.retain(|_, (since, _)| now < *since + config.cache);
 
         let index = match op {
             Op::Read(_, index) => index,
@@ -98,7 +95,7 @@ impl Client {
         match call.place().and_then(|place| self.cache.get_mut(&place)) {
             Some((since, location)) => {
                 cx.fact(FileFact::CacheUsed { age: now.saturating_sub(*since) });
-                if revision > Revision::Second && never_expires() {
+                if config.bugs.makes(Bug::CacheNeverExpires) {
                     *since = now;
                 }
                 call.contact(request, location.clone(), cx);

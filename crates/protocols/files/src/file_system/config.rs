@@ -7,8 +7,8 @@ use serde_json::json;
 use splitbrain_consensus::hosted;
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
-    BugCount, Bugs, Chance, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId,
-    NodeRole, PlantedBug, Protocol, Revision, schema_of,
+    BugCount, Bugs, Chance, Deadline, Delays, Feature, Harness, Leaders, Nanos, Need, NodeId, NodeRole, PlantedBug,
+    Protocol, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -97,11 +97,6 @@ impl Protocol for FileSystem {
     const ABOUT: &'static str = "the Google File System: a master, chunk servers, leases, record append, snapshots";
     const SOURCE: &'static str = "Ghemawat, Gobioff & Leung 2003, sections 2 to 5";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "snapshots come before clones, and `cache-never-expires` keeps unused locations too",
-        is_mistake: true,
-    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "heartbeat", "raft"]);
     const SIZES: &'static [u32] = &[5, 4, 7, 8];
     const NOT_EXPLORED: Option<&'static str> = Some("its leases need clocks, and the search has none");

@@ -9,7 +9,7 @@ use super::node::Cx;
 use super::versions::{Goal, Lease, Renewal};
 use crate::families::chunked_files::{Chunk, FileFact, Op, Reply};
 use splitbrain_consensus::hosted::{Next, Replica};
-use splitbrain_core::node::{Nanos, NodeId, RequestId, Revision, SortedMap};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_parts::session::Standing;
 use splitbrain_parts::waiting::Waiting;
 
@@ -269,9 +269,6 @@ impl Master {
 
         self.leases.retain(|chunk, _| self.metadata.chunks.contains_key(chunk));
         self.repeat_renewals(cx);
-        if cx.revision() <= Revision::Second {
-            self.seal(cx);
-        }
 
         // A master that has just started must first hear from the servers.
         if self.locations.ticks > PATIENCE {
@@ -279,9 +276,7 @@ impl Master {
         }
 
         // Clones come first: a chunk with too few replicas cannot be sealed, and the attempt would keep its clone away.
-        if cx.revision() > Revision::Second {
-            self.seal(cx);
-        }
+        self.seal(cx);
 
         let config = cx.config();
         for shadow in (config.masters..config.masters + config.shadows).map(NodeId::new) {
@@ -299,5 +294,5 @@ fn find(metadata: &Metadata, lookup: &Lookup) -> Option<(u32, Option<Chunk>)> {
 }
 
 fn has_rivals(cx: Cx) -> bool {
-    cx.config().masters > 1 && cx.revision() > Revision::Sixth
+    cx.config().masters > 1
 }

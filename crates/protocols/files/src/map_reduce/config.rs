@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId, NodeRole,
-    PlantedBug, Protocol, Revision, Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, Harness, Leaders, Nanos, Need, NodeId, NodeRole, PlantedBug, Protocol,
+    Span, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
@@ -78,8 +78,6 @@ impl Protocol for MapReduce {
         "MapReduce on the file system: locality, repeated tasks, backup tasks, commit by rename";
     const SOURCE: &'static str = "Dean & Ghemawat 2004, sections 3 and 4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
-        &[FormerBehaviour { revision: Revision::Second, difference: "all jobs share one input", is_mistake: false }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "file_system.bugs", "file_system.heartbeat", "file_system.raft", "heartbeat"]);
     const SIZES: &'static [u32] = &[5, 4, 7];

@@ -6,7 +6,7 @@ use super::node::{Change, Cx, Files};
 use super::reader::Reader;
 use crate::families::batch_jobs::{JobFact, Output, Program, Task};
 use crate::families::chunked_files::Reply;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_parts::waiting::Waiting;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -17,11 +17,6 @@ pub const PATIENCE: u32 = 5;
 /// The slots of the file system in which the master reads the output of the current job and of earlier ones.
 const CURRENT: usize = 0;
 const EARLIER: usize = 1;
-
-/// Returns whether all jobs read the input of the first one, as they do in old schedules.
-pub fn shares_input(cx: Cx) -> bool {
-    cx.revision() <= Revision::Second
-}
 
 /// What the master needs to continue after a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -85,9 +80,7 @@ impl Master {
     fn open(&mut self, resumed: bool, cx: Cx) {
         let Some(program) = self.state.program else { return };
         let Checkpoint { job, seed, .. } = self.state;
-        if !shares_input(cx) {
-            cx.fact(JobFact::Drew { job, seed });
-        }
+        cx.fact(JobFact::Drew { job, seed });
         cx.fact(JobFact::Began { job, program, resumed });
         for &task in self.state.completed.keys() {
             cx.fact(JobFact::Completed { task });
@@ -102,19 +95,15 @@ impl Master {
 
     fn next_job(&mut self, cx: Cx) {
         assert!(self.running.is_empty(), "job {} ends while tasks run", self.state.job);
-        if shares_input(cx) {
-            self.state.completed.retain(|task, _| matches!(task, Task::Load(_)));
-        } else {
-            self.state.completed.clear();
-            self.state.stored.clear();
-        }
+        self.state.completed.clear();
+        self.state.stored.clear();
         self.state.failures.clear();
         self.sources = None;
 
         self.state.program = self.queue.pop_front();
         if self.state.program.is_some() {
             // The number of the last job keeps the inputs apart in schedules, where every choice is 0.
-            self.state.seed = if shares_input(cx) { 0 } else { cx.choose(1 << 31) + u64::from(self.state.job) };
+            self.state.seed = cx.choose(1 << 31) + u64::from(self.state.job);
             self.state.job += 1;
             self.state.began = cx.now();
         }
@@ -209,11 +198,7 @@ impl Master {
         }
 
         let mistaken = match task {
-            Task::Reduce(_) if cx.revision() > Revision::Second && assigned(worker)?.task == task => (worker, attempt),
-            Task::Map(_) if cx.revision() <= Revision::Second => {
-                let current = self.running.get(&task)?[0];
-                (current, assigned(current)?.attempt)
-            }
+            Task::Reduce(_) if assigned(worker)?.task == task => (worker, attempt),
             Task::Load(_) | Task::Map(_) | Task::Reduce(_) => return None,
         };
         cx.config().bugs.makes(Bug::StaleReportCounted).then_some(mistaken)

@@ -1,13 +1,12 @@
 //! The worker: it reads, computes and writes for one task per slot (section 3.1).
 
 use super::Bug;
-use super::master::shares_input;
 use super::message::{Assignment, Attempt, End, MASTER, Message, ToMaster, ToWorker, slot_of};
 use super::node::{Cx, Files, Timer};
 use super::programs::{self, Pair};
 use crate::families::batch_jobs::{Input, JobFact, Output, Task, input_file, output_file, temporary_file};
 use crate::families::chunked_files::{Block, Op, Path, Reply};
-use splitbrain_core::node::{NodeId, Revision, SortedMap, SortedSet, Span};
+use splitbrain_core::node::{NodeId, SortedMap, SortedSet, Span};
 use std::collections::VecDeque;
 
 /// An attempt at a task.
@@ -124,12 +123,7 @@ impl Running {
             return cx.fact(JobFact::Committed { job, task, maps: self.fetched.clone(), output });
         }
         if cx.config().bugs.makes(Bug::BothAttemptsCommit) {
-            if cx.revision() > Revision::Second {
-                return self.steps.extend([Op::Delete(shared), Op::Rename(own, shared)]);
-            }
-            if !self.lines.is_empty() {
-                return self.steps.push_back(Op::Write(shared, self.lines.len() as u32, self.lines.clone()));
-            }
+            return self.steps.extend([Op::Delete(shared), Op::Rename(own, shared)]);
         }
 
         // Another attempt was faster. The master may already be reading its file, so that file must stay.
@@ -167,20 +161,15 @@ impl Worker {
         self.latest[slot] = Some(attempt);
         self.outputs.retain(|_, (other, _)| *other >= job);
 
-        if cx.revision() <= Revision::Second && matches!(task, Task::Map(_)) {
-            self.outputs.insert(attempt, (job, Vec::new()));
-        }
-
-        let loading_job = if shares_input(cx) { 1 } else { job };
         let steps = match task {
             Task::Load(file) => {
                 let input = Input { seed, lines: config.maps * config.records_per_map };
                 let size = config.maps_per_file() * config.records_per_map;
                 let lines = (file * size..input.lines.min((file + 1) * size)).map(|line| input.line(line).into());
-                let path = input_file(loading_job, file);
+                let path = input_file(job, file);
                 [Op::Create(path), Op::Write(path, 0, lines.collect())].into()
             }
-            Task::Map(map) => [Op::Read(input_file(loading_job, map / config.maps_per_file()), 0)].into(),
+            Task::Map(map) => [Op::Read(input_file(job, map / config.maps_per_file()), 0)].into(),
             Task::Reduce(_) => VecDeque::new(),
         };
         let missing = (0..assignment.sources.len() as u32).collect();
@@ -271,11 +260,7 @@ impl Worker {
     pub fn on_file(&mut self, slot: usize, reply: Reply, files: &mut Files, cx: Cx) {
         let Some(running) = &mut self.slots[slot] else { return };
         if let Task::Map(map) = running.assignment.task {
-            running.on_input(map, &reply, cx);
-            if cx.revision() <= Revision::Second && std::mem::take(&mut running.lacks_input) {
-                running.next_step(files, cx);
-            }
-            return;
+            return running.on_input(map, &reply, cx);
         }
 
         if let Some(Op::Rename(own, shared)) = running.steps.pop_front() {

@@ -180,7 +180,7 @@ impl CompareAndSwap {
         let is_silent = std::mem::take(&mut attempt.is_open);
         attempt.is_fresh = false;
         if is_silent {
-            self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers, cx.revision());
+            self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers);
         }
 
         match attempt.stage {

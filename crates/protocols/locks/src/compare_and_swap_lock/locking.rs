@@ -12,8 +12,7 @@ use serde_json::json;
 use splitbrain_consensus::hosted::{Log, LogChange, LogMessage};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, NodeId, NotDurable, PlantedBug, Revision,
-    SortedMap,
+    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -74,11 +73,6 @@ impl Locking for CompareAndSwap {
                                  Kubernetes";
     const SOURCE: &'static str = "Kubernetes, client-go, package leaderelection; Gray & Cheriton 1989, Leases";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "clients do not skip the servers that were silent",
-        is_mistake: true,
-    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "raft", "renew_deadline", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[6, 5, 8];

@@ -5,7 +5,7 @@ use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Locking};
 use splitbrain_consensus::hosted::{Log, LogMessage, Next, Replica};
 use splitbrain_consensus::raft::Timer;
-use splitbrain_core::node::{NodeId, Revision, SortedMap};
+use splitbrain_core::node::{NodeId, SortedMap};
 
 /// The content of a register.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -97,7 +97,7 @@ impl Server {
             // The leader may be a former one, and its register old. Then the swap that follows will fail.
             Message::Read { lock, owner } => self.answer(lock, owner, cx),
             // While the log commits nothing, repetitions would pile up, and take long to work off.
-            Message::Swap(swap) if self.proposed.contains(&swap) && cx.revision() > Revision::Sixth => {}
+            Message::Swap(swap) if self.proposed.contains(&swap) => {}
             Message::Swap(swap) => {
                 self.proposed.push(swap.clone());
                 let life = cx.stable().life;

@@ -88,7 +88,7 @@ impl Sessions {
     pub(super) fn on_retry(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
         let Some(attempt) = self.attempts.get_mut(&number) else { return };
         if !matches!(attempt.stage, Stage::Watching(_)) {
-            self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers, cx.revision());
+            self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers);
         }
         self.go_on(number, cx);
     }

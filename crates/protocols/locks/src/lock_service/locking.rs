@@ -13,8 +13,7 @@ use serde_json::json;
 use splitbrain_consensus::hosted::{Log, LogChange, LogMessage};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, NodeId, NotDurable, PlantedBug, Revision,
-    SortedMap,
+    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -98,11 +97,6 @@ impl Locking for Sessions {
     const ABOUT: &'static str = "a lock service with sessions, queues and fencing tokens, as in Chubby and ZooKeeper";
     const SOURCE: &'static str = "Burrows 2006, The Chubby Lock Service; Hunt et al. 2010, ZooKeeper, section 2.4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "clients do not skip the servers that were silent",
-        is_mistake: true,
-    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "grace", "lock_delay", "raft", "resend", "retry", "session_timeout", "work"]);
     const SIZES: &'static [u32] = &[6, 5, 8];

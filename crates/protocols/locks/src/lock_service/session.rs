@@ -86,7 +86,7 @@ impl Sessions {
     fn send_keep_alive(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
         let connection = self.connections.get_mut(&number).expect("the caller has found the session");
         if !connection.is_answered {
-            self.asks = connection.search.next(self.asks, Self::shared(cx.config()).servers, cx.revision());
+            self.asks = connection.search.next(self.asks, Self::shared(cx.config()).servers);
         }
         connection.is_answered = false;
 

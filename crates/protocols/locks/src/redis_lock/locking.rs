@@ -9,8 +9,7 @@ use crate::redis_lock::client::Attempt;
 use crate::redis_lock::{Bug, Config, Message, bugs};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, FormerBehaviour, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug,
-    Revision, SortedMap,
+    BugCount, Deadline, Delays, Feature, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
 };
 use splitbrain_parts::features::lost_node;
 use splitbrain_parts::settings::check_times;
@@ -63,18 +62,6 @@ impl Locking for Redis {
     const SOURCE: &'static str =
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
-        FormerBehaviour {
-            revision: Revision::Third,
-            difference: "a master goes on although the resource rejects its tokens",
-            is_mistake: true,
-        },
-        FormerBehaviour {
-            revision: Revision::Second,
-            difference: "a crash can undo the demotion of a master",
-            is_mistake: true,
-        },
-    ];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "renew", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
@@ -129,9 +116,7 @@ impl Locking for Redis {
     }
 
     fn start(cx: Cx<'_, '_, Self>) -> Self {
-        if cx.revision() > Revision::Second {
-            Redis::finish_demotion(cx);
-        }
+        Redis::finish_demotion(cx);
         if Redis::is_master(cx) {
             Server::recover(cx);
         }
@@ -203,7 +188,7 @@ impl Locking for Redis {
     }
 
     fn reports_rejections(cx: Cx<'_, '_, Self>) -> bool {
-        cx.config().failover.is_some() && cx.revision() > Revision::Third
+        cx.config().failover.is_some()
     }
     fn on_rejection(owner: Owner, cx: Cx<'_, '_, Self>) {
         Redis::step_down_if_fenced(owner, cx);

@@ -8,7 +8,7 @@ use crate::families::replicated_store::{Partition, Placement, RingVersion, Store
 use crate::hash_table::{Config, HashTable, Message, Pending, Phase, Timer, Value};
 use crate::parts::placement::hash_key;
 use crate::parts::register::Register;
-use splitbrain_core::marks::{formerly, planted};
+use splitbrain_core::marks::planted;
 use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_families::store::{Key, Op, Reply};
 use splitbrain_parts::quorum::Tally;
@@ -181,7 +181,6 @@ impl HashTable {
         // one. All attempts at a write contain that write, so their answers count.
         let is_read = Config::written(&pending.op).is_none();
         let is_other_copy = is_read && !pending.copy.writes().eq(writes.iter().copied());
-        formerly!(cx, Revision::Second => let is_other_copy = false);
         if is_other_copy {
             return;
         }

@@ -10,7 +10,6 @@
 
 use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact, Table};
 use crate::hash_table::{Change, Config, HashTable, RingView, Timer};
-use splitbrain_core::marks::formerly;
 use splitbrain_core::node::{Context, NodeId, SortedSet};
 use splitbrain_parts::quorum::Tally;
 use std::sync::Arc;
@@ -92,7 +91,6 @@ impl HashTable {
     /// Returns whether the target has a new node that may be long dead. After a restart, the master takes the last
     /// heartbeat of such a node for news, and suspects it only later.
     fn may_not_know(&self, target: &SortedSet<NodeId>, cx: &Context<Self>) -> bool {
-        formerly!(cx, Revision::Sixth => return false);
         let rounds = self.heard[cx.id().index()].beat as u32;
         let has_restarted = cx.stable().generation > 1 && rounds <= cx.config().suspect_after.saturating_mul(2);
         has_restarted && target.iter().any(|node| !self.view.members.contains(node))

@@ -2,7 +2,6 @@
 
 use crate::hash_table::config::rounds_to_all;
 use crate::hash_table::{Config, HashTable, bugs, constraints, features};
-use splitbrain_core::marks::{FormerBehaviour, Revision};
 use splitbrain_core::node::sign::Sign;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Harness, Leaders, MemberKeys, Nanos, Need, NodeId, NodeRole, PlantedBug,
@@ -16,11 +15,6 @@ impl Protocol for HashTable {
     const SOURCE: &'static str =
         "DeCandia et al. 2007 (Dynamo), section 4; Attiya, Bar-Noy & Dolev 1995; van Renesse et al. 1998";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "a read counts the write-backs of its earlier attempts",
-        is_mistake: true,
-    }];
     const USES_SALT: bool = true;
     const MEMBERS: Option<MemberKeys> = Some(MemberKeys::administered("members", "administrator"));
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);

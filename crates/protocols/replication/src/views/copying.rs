@@ -1,7 +1,7 @@
 //! A server copies its log to others, commits what all of them have, and watches which of them are in sync.
 
 use crate::views::{Change, Copies, Cx, End, Layout, Message, Mistake, Progress, Role, Server, ViewNode};
-use splitbrain_core::node::{Context, NodeId, Revision};
+use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact};
 
 impl<L: Layout> Server<L> {
@@ -61,9 +61,7 @@ impl<L: Layout> Server<L> {
     pub(super) fn send_heartbeats(&mut self, cx: Cx<'_, '_, L>) {
         let shared = L::shared(cx.config());
         self.review_in_sync(cx);
-        if cx.revision() > Revision::Sixth {
-            self.await_near_servers(cx);
-        }
+        self.await_near_servers(cx);
 
         cx.fact(LogFact::Ticked { watches: true });
         for progress in &mut self.copies.progress {

@@ -6,8 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, PlantedBug, Protocol,
-    Revision, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, PlantedBug, Protocol, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
@@ -116,11 +115,6 @@ impl Protocol for Dynamo {
         "a store like Dynamo and Cassandra: sloppy quorums, hints, Merkle trees, siblings or timestamps";
     const SOURCE: &'static str = "DeCandia et al. 2007 (Dynamo), section 4; Lakshman & Malik 2010 (Cassandra)";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "`suspects-leave-ring` affects only writes",
-        is_mistake: false,
-    }];
     const USES_SALT: bool = true;
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["anti_entropy", "bugs", "timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];

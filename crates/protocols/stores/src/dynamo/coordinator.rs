@@ -5,7 +5,7 @@ use super::replica::{merge, only};
 use super::state::{Change, Message, Siblings, Timer};
 use super::{Bug, Config, Dynamo};
 use crate::families::versioned_store::{Version, VersionFact, Versioning};
-use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, Revision, SortedMap};
+use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_families::store::sessions::{Reply, Token};
 use splitbrain_families::store::{self, Element, Key, Op};
 use splitbrain_families::version_vector::VersionVector;
@@ -134,8 +134,7 @@ impl Dynamo {
     fn candidates(&self, key: Key, is_read: bool, cx: &Context<Self>) -> Vec<NodeId> {
         let config = cx.config();
         let mut nodes = self.preferred(key, cx.nodes());
-        let is_exempt = is_read && cx.revision() <= Revision::Second;
-        if !self.suspects.is_empty() && !is_exempt && config.bugs.makes(Bug::SuspectsLeaveRing) {
+        if !self.suspects.is_empty() && config.bugs.makes(Bug::SuspectsLeaveRing) {
             nodes.sort_by_key(|node| self.suspects.contains(node));
         }
 

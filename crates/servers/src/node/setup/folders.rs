@@ -19,7 +19,7 @@ const KEPT: usize = 8;
 
 pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Prepared, String> {
     let relevant = Vec::from_iter(configs.iter().map(|config| Config { boot_seed: None, ..without_clients(config) }));
-    let key = format!("{relevant:?} {}", monitor.has_former_machines);
+    let key = format!("{relevant:?}");
 
     // The other threads of a search wait here, and do not repeat the work.
     let mut all = PREPARED.lock().unwrap_or_else(PoisonError::into_inner);

@@ -9,7 +9,7 @@ use crate::replicated_commit::via_raft::storage::{
 };
 use crate::replicated_commit::{Bug, Change, Config, Disk, Message, ReplicatedCommit, Timer, View};
 use splitbrain_consensus::hosted::{self, Next as InLog, Replica as LogReplica};
-use splitbrain_core::node::{Context, Deadline, NodeId, Revision, SortedSet};
+use splitbrain_core::node::{Context, Deadline, NodeId, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
 use std::collections::VecDeque;
 
@@ -73,8 +73,8 @@ impl Member {
             }
             other => match self.leader_of(addressee(&other)).filter(|leader| ![from, cx.id()].contains(leader)) {
                 // Each further hop leads to a higher term, so the message cannot circle.
-                Some(leader) if cx.revision() > Revision::Sixth => cx.send(leader, other),
-                Some(_) | None => self.hear(other, cx),
+                Some(leader) => cx.send(leader, other),
+                None => self.hear(other, cx),
             },
         }
         self.settle(cx);
@@ -130,8 +130,7 @@ impl Member {
             Some(leader) if leader == cx.id() => self.next.push_back(Next::Hear(message)),
             Some(leader) => cx.send(leader, message),
             // The link to the leader may be dead. The other nodes pass the message on.
-            None if cx.revision() > Revision::Sixth => cx.peers().for_each(|peer| cx.send(peer, message.clone())),
-            None => {}
+            None => cx.peers().for_each(|peer| cx.send(peer, message.clone())),
         }
     }
 

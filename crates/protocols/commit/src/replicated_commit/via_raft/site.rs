@@ -7,7 +7,7 @@ use crate::replicated_commit::via_raft::member::Member;
 use crate::replicated_commit::via_raft::storage::{COORDINATOR, Command, group_of};
 use crate::replicated_commit::voting::in_the_way;
 use crate::replicated_commit::{Bug, Message, ReplicatedCommit, Timer, Vote, Why};
-use splitbrain_core::node::{Context, RequestId, Revision, SortedMap, SortedSet};
+use splitbrain_core::node::{Context, RequestId, SortedMap, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Decision, Site, Txn, Value};
 
 /// The number of entries that wait for their commit, from which on a site's leader sheds load.
@@ -45,8 +45,8 @@ impl Replica {
     ///
     /// One no aborts a transaction, so its client retries at the pace of the fastest site. Each attempt costs a slower
     /// site two entries. Once its votes come too late, every attempt aborts, and the backlog sustains itself.
-    fn is_congested(&self, revision: Revision) -> bool {
-        self.voting.len() + self.finishing.len() >= CONGESTED_ENTRIES && revision > Revision::Third
+    fn is_congested(&self) -> bool {
+        self.voting.len() + self.finishing.len() >= CONGESTED_ENTRIES
     }
 }
 
@@ -207,7 +207,7 @@ impl Member {
 
     fn propose_refusal(&mut self, site: Site, txn: Txn, why: Why, cx: &mut Context<ReplicatedCommit>) {
         // Silence is always safe: the coordinator asks again, or aborts.
-        if !self.replica(site).is_congested(cx.revision()) {
+        if !self.replica(site).is_congested() {
             self.replica(site).voting.insert(txn);
             self.propose(group_of(site), Command::Refuse { txn, why });
         }
@@ -233,7 +233,7 @@ impl Member {
         let (resource, abort) = (&replica.state.resource, decision == Decision::Abort);
 
         // If a late request still prepares the transaction, the site asks for the decision.
-        if replica.is_congested(cx.revision()) && resource.prepared(txn).is_none() && !replica.voting.contains(&txn) {
+        if replica.is_congested() && resource.prepared(txn).is_none() && !replica.voting.contains(&txn) {
             return self.release_locks(site, txn, cx);
         }
 

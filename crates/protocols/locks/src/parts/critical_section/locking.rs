@@ -7,8 +7,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Feature, FormerBehaviour, Leaders, Nanos, Need, NodeId, NotDurable,
-    PlantedBug, Stable,
+    BugCount, Context, Deadline, Delays, Feature, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug, Stable,
 };
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -114,9 +113,6 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     const ABOUT: &'static str;
     /// The source that the protocol follows.
     const SOURCE: &'static str;
-    /// The behaviours that stored schedules may need, with the latest one first.
-    #[doc(hidden)]
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[];
     /// The bugs that a scenario can plant.
     const BUGS: &'static [PlantedBug];
     /// The cluster sizes that a swarm tries.

@@ -7,9 +7,8 @@ use crate::parts::critical_section::{Change, Disk, LockUser, Message, ResourceMe
 use serde_json::json;
 use splitbrain_consensus::{hosted, raft};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Nanos, Need, Node, NodeId,
-    NotDurable, Outcome, PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint,
-    schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, Outcome,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
 };
 use std::cmp::Ordering;
 
@@ -133,7 +132,6 @@ impl<L: Locking> Node for LockUser<L> {
 impl<L: Locking> Protocol for LockUser<L> {
     const ABOUT: &'static str = L::ABOUT;
     const SOURCE: &'static str = L::SOURCE;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = L::FORMER_BEHAVIOURS;
     const BUGS: &'static [PlantedBug] = L::BUGS;
     const NODE_OPTIONS: Option<&'static [&'static str]> = L::NODE_OPTIONS;
     const SIZES: &'static [u32] = L::SIZES;

@@ -1,6 +1,6 @@
 //! The search of a client for a lock server that answers.
 
-use splitbrain_core::node::{NodeId, Revision, SortedSet};
+use splitbrain_core::node::{NodeId, SortedSet};
 
 /// The servers that an attempt or a session has tried in vain.
 ///
@@ -27,11 +27,7 @@ impl Search {
     }
 
     /// Notes that the last message has got no answer. Returns the first server after `guess` that has not been tried.
-    pub(crate) fn next(&mut self, guess: u32, servers: u32, revision: Revision) -> u32 {
-        if revision <= Revision::Second {
-            return (guess + 1) % servers;
-        }
-
+    pub(crate) fn next(&mut self, guess: u32, servers: u32) -> u32 {
         self.silent.insert(self.asked);
 
         // No server answers while there is no leader, so each one gets another chance.
@@ -53,7 +49,7 @@ mod tests {
         let mut search = Search::default();
         let mut tried = vec![search.ask(0)];
         for _ in 0..5 {
-            let next = search.next(4, 5, Revision::Current);
+            let next = search.next(4, 5);
             tried.push(search.ask(next));
         }
         assert_eq!(tried, [0, 1, 2, 3, 4, 0].map(NodeId::new));
