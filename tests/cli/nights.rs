@@ -40,7 +40,7 @@ fn a_fix_needs_as_many_seeds_as_its_control_demands() {
     let budget = short.json()[0]["search"].as_u64().unwrap();
     assert_eq!((short.code, &short.json()[0]["runs"]), (4, &json!(4)));
     let enough = replay(&format!(" --search {budget}"));
-    assert!(enough.code == 0 && enough.json()[0]["chance_of_miss"].as_f64().unwrap() <= 0.01, "{}", enough.out);
+    assert_eq!((enough.code, &enough.json()[0]["answer"]), (0, &json!("fixed")), "{}", enough.out);
 
     edit(&file, |file| file["control"]["rate"] = json!({ "failed": 1, "seeds": 400 }));
     expect_in(&here, "replay known", 4, "would decide");

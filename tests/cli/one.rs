@@ -242,8 +242,8 @@ fn a_part_of_a_trace_is_shown() {
     for options in [
         &["--node", "n1"][..],
         &["--facts"],
-        &["--kind", "Vote"],
-        &["--request", "c1#1", "--node", "n1,n2"],
+        &["--about", "Vote"],
+        &["--about", "c1#1", "--node", "n1,n2"],
         &["--from", "20", "--until", "1s"],
         &["--last", "3"],
     ] {

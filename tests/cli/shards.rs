@@ -120,7 +120,7 @@ fn a_merged_chart_is_that_of_one_machine() {
 #[test]
 #[ignore = "core: `.ci/run core` runs it"]
 fn a_hunt_depends_only_on_the_number_of_shards() {
-    for options in ["--all", "--all --guide", "--no-shrink"] {
+    for options in ["--all", "--no-shrink"] {
         let words = format!("hunt paxos --bug promise-not-persisted --seeds 0..240 --json {options}");
         let (first, second) = (folder("hunt-first"), folder("hunt-second"));
         shards(&first, &format!("{words} -j 1"), 3);

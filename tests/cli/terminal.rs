@@ -303,7 +303,7 @@ fn an_interrupted_trace_that_is_not_read_ends_with_a_whole_line() {
 #[test]
 fn an_interrupted_search_says_so() {
     let child =
-        start(&["explore", LEADER_CRASH, "--requests", "2", "--horizon", "replication", "--states", "100000000"]);
+        start(&["explore", LEADER_CRASH, "--requests", "2", "--constraint", "replication", "--states", "100000000"]);
     let ran = interrupt(child, "TERM");
     assert_eq!(ran.code, 130, "{}{}", ran.out, ran.err);
     assert_eq!(ran.value("verdict"), "undecided: interrupted; no violation was found before");

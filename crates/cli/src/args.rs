@@ -148,7 +148,7 @@ pub(crate) struct RunArgs {
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub what_if: Vec<String>,
     /// Use new random numbers from this time on, except for planned faults, and show the first effect
-    #[arg(long, value_name = "TIME", alias = "reseed-at")]
+    #[arg(long, value_name = "TIME")]
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub redraw_from: Option<splitbrain_core::node::Nanos>,
     /// Write verdict.json, trace.txt, history.jsonl, requests.csv, schedule.json and logs to DIR/SCENARIO/SEED/
@@ -222,7 +222,7 @@ pub(crate) struct TraceArgs {
     pub node: Vec<splitbrain_core::node::NodeId>,
     /// Show only lines that mention this name: a request (`c2#17`), a client, a key (`k3`), a type of message or a
     /// fact. If repeated, a line must mention all names
-    #[arg(long, value_name = "NAME", aliases = ["request", "key", "kind"])]
+    #[arg(long, value_name = "NAME")]
     pub about: Vec<String>,
     /// Show only facts, that is, what the protocol reports to the checks
     #[arg(long)]
@@ -245,7 +245,7 @@ pub(crate) struct TraceArgs {
     #[arg(long, value_name = "STEP|TIME")]
     pub until: Option<Place>,
     /// Show only the last steps. A violation ends the run, so these are the steps that led to it
-    #[arg(long, value_name = "N", alias = "around-violation")]
+    #[arg(long, value_name = "N")]
     pub last: Option<u64>,
     /// Show only the first difference from another run: another seed, the same seed with an override such as
     /// `config.bugs=[]`, or another scenario file
@@ -271,7 +271,6 @@ pub(crate) enum Listed {
     /// Facts, by family
     Facts,
     /// Checks, by family
-    #[value(alias = "invariants")]
     Checks,
     /// Planted bugs, by protocol
     Bugs,

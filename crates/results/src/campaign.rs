@@ -11,6 +11,9 @@ pub(crate) const MARK: &str = r#"{"format":"splitbrain-results""#;
 /// The version of the format.
 const VERSION: u64 = 1;
 
+/// An option of `hunt` up to 077ffa20, which stored commands may have.
+const DELETED_OPTION: &str = "--guide";
+
 /// Everything that the results depend on, and everything that a report on them needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Campaign {
@@ -57,6 +60,14 @@ impl Campaign {
     /// Returns the name of the command: `sweep`, `hunt` or `chart`.
     pub fn verb(&self) -> &str {
         self.command.first().map_or("", String::as_str)
+    }
+
+    /// Returns the campaign as today's command describes it. Its results need the fingerprint of the stored one.
+    #[must_use]
+    pub fn without_deleted_options(&self) -> Campaign {
+        let mut campaign = self.clone();
+        campaign.options.retain(|option| option != DELETED_OPTION);
+        campaign
     }
 
     /// Returns what must be equal for results to belong together, with the most telling difference first.
@@ -111,7 +122,8 @@ impl Campaign {
         if header["version"] != VERSION {
             return Err(format!("found version {} of the format, expected {VERSION}", header["version"]));
         }
-        let header: Header<Campaign> = serde_json::from_value(header).map_err(|error| error.to_string())?;
+        let mut header: Header<Campaign> = serde_json::from_value(header).map_err(|error| error.to_string())?;
+        header.campaign.command.retain(|word| word != DELETED_OPTION);
         Ok(Some((header.shard.parse()?, header.campaign)))
     }
 }

@@ -48,13 +48,11 @@ pub use search::Search;
 pub use servers::{Aim, Focus, Nearby, Sighting, Totals};
 pub use similar::{Similar, failure_of_check, plainer_failure, shorter_failure};
 
-/// How a hunt goes on, and when it ends.
+/// When a hunt ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Method {
     /// Whether the hunt ends at the first failure.
     pub first: bool,
-    /// Has no effect: every hunt has a guided walk.
-    pub guided: bool,
 }
 
 /// What the seeds of a plan have shown.

@@ -34,7 +34,7 @@ pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String>
 
     let gone = if failures.is_empty() { "" } else { "The last failure is gone. " };
     on_status(&format!("{gone}Searching"));
-    let method = Method { first: true, ..Method::default() };
+    let method = Method { first: true };
     let progress = |hunt: &Hunt| on_progress(hunt.count as f64, SEEDS.count() as f64);
     let hunt = hunt(&candidates, SEEDS, method, &AtomicBool::new(false), progress);
     let Some(found) = hunt.found.first() else { return Ok(no_failure(&scenario, &candidates, &hunt, gone)) };

@@ -129,8 +129,8 @@ pub mod hunt {
     use super::*;
 
     /// Returns the command that repeats a hunt.
-    pub fn command(scenario: &Scenario, seeds: SeedRange, all: bool, guided: bool) -> String {
-        inner::text::hunt::command(&scenario.to_inner(), seeds, all, guided)
+    pub fn command(scenario: &Scenario, seeds: SeedRange, all: bool, _guided: bool) -> String {
+        inner::text::hunt::command(&scenario.to_inner(), seeds, all)
     }
 
     /// Returns the verdict on a hunt. If the scenario expects a violation, finding one is a success.

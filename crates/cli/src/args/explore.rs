@@ -33,7 +33,7 @@ pub(crate) struct ExploreArgs {
     #[arg(long, value_name = "NODES", value_delimiter = ',', requires = "requests")]
     pub requests_at: Vec<NodeId>,
     /// Named state constraint, which limits the search [default: the protocol's first]
-    #[arg(long, alias = "horizon", value_name = "NAME")]
+    #[arg(long, value_name = "NAME")]
     pub constraint: Option<String>,
     /// Maximum number of timers that fire. Replaces the default constraint of a built-in protocol
     #[arg(long, value_name = "N", conflicts_with = "eventually")]
@@ -42,7 +42,7 @@ pub(crate) struct ExploreArgs {
     #[arg(long, conflicts_with = "symmetry")]
     pub after_schedule: bool,
     /// Deliver each message at most once instead of any number of times
-    #[arg(long = "at-most-once", alias = "bag")]
+    #[arg(long = "at-most-once")]
     pub bag: bool,
     /// Maximum number of messages in flight. The search tries every way to lose the others
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1000))]

@@ -102,9 +102,6 @@ pub(crate) struct HuntArgs {
     /// Run all seeds and list the different failures. By default, the hunt ends at the first one and shrinks it
     #[arg(long)]
     pub all: bool,
-    /// Deprecated, and without effect: every hunt has the guided walk
-    #[arg(long)]
-    pub guide: bool,
     /// Write the shrunk failure to this file [default: one in `output/shrunk`, or none with --json]
     #[arg(long, short, value_name = "FILE", conflicts_with = "all")]
     pub out: Option<PathBuf>,
@@ -208,9 +205,6 @@ pub(crate) struct BugsArgs {
     /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
     #[arg(long, value_name = "PATH=VALUE")]
     pub set: Vec<String>,
-    /// Deprecated, and without effect: every hunt has the guided walk
-    #[arg(long)]
-    pub guide: bool,
     /// Do not shrink the failures, which takes most of the time
     #[arg(long)]
     pub no_shrink: bool,

@@ -29,7 +29,6 @@ pub(crate) enum JobFile {
     /// A script for sbatch
     Slurm,
     /// An Indexed Job
-    #[value(alias = "k8s")]
     Kubernetes,
     /// A workflow of GitHub Actions
     Github,

@@ -129,7 +129,7 @@ fn warn_of_snapshots(hunted: &Hunt) {
 
 /// Returns the command that repeats a hunt.
 fn command_of(scenario: &Scenario, args: &HuntArgs, Budget { seeds, time }: Budget) -> String {
-    let mut command = text::command(scenario, seeds, args.all, args.guide);
+    let mut command = text::command(scenario, seeds, args.all);
     command.extend(time.map(|time| format!(" --time {time}")));
     command.extend(args.no_failpoints.then_some(" --no-failpoints"));
     command.extend(args.skip_plan.iter().map(|plan| format!(" --skip-plan {plan}")));
@@ -170,16 +170,13 @@ fn warn_of_idle_options(args: &HuntArgs, scenario: &Scenario, is_of_servers: boo
             "--no-failpoints has no effect: only a hunt for `servers` without a chosen plan has failpoints".to_owned(),
         );
     }
-    if args.guide {
-        warn_once("--guide has no effect: a hunt returns to rare places by itself".to_owned());
-    }
 }
 
 fn work<'w>(opened: &'w Opened, seeds: SeedRange, args: &HuntArgs) -> Work<'w> {
     let scenario = &opened.scenario;
     let mut options: Vec<String> = scenario.overrides.iter().map(|change| format!("--set {change}")).collect();
     options.extend(
-        [("--all", args.all), ("--guide", args.guide), ("--no-failpoints", args.no_failpoints)]
+        [("--all", args.all), ("--no-failpoints", args.no_failpoints)]
             .iter()
             .filter(|(_, is_given)| *is_given)
             .map(|(option, _)| (*option).to_owned()),

@@ -176,7 +176,7 @@ fn write_file(path: &Path, text: &str) -> Result<(), String> {
 fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<ControlFlow<u8, Session<'s>>, Failure> {
     // Another build or version can write the report, unless it would read the command differently. The number of the
     // format says whether it can read the results.
-    let stored = &folder.campaign;
+    let stored = folder.campaign.without_deleted_options();
     let own = work.campaign(stored.command.clone());
     let is_same_build = own.build == stored.build;
     let is_same_content = own.content == stored.content;

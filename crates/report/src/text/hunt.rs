@@ -15,12 +15,12 @@ use splitbrain_search::hunt::{Candidate, Covered, FailureKind, Found, Hunt, Plac
 use splitbrain_search::shrink::Reason;
 
 /// Returns the command that repeats a hunt.
-pub fn command(scenario: &Scenario, seeds: SeedRange, all: bool, guided: bool) -> String {
+pub fn command(scenario: &Scenario, seeds: SeedRange, all: bool) -> String {
     // A hunt always draws variants, so it needs no option for that.
     let mut fixed = scenario.clone();
     fixed.drawn = None;
-    let options = [(" --all", all), (" --guide", guided)].map(|(option, given)| if given { option } else { "" });
-    command_on("hunt", &fixed, &format!(" --seeds {seeds}{}", options.concat()))
+    let option = if all { " --all" } else { "" };
+    command_on("hunt", &fixed, &format!(" --seeds {seeds}{option}"))
 }
 
 /// Returns the verdict on a hunt. If the scenario expects a violation, finding one is a success.

@@ -118,9 +118,7 @@ pub(crate) fn with_figures(mut clients: Value, requests: &Requests) -> Value {
         downtime = Nanos((u128::from(length.0) * u128::from(good.whole - good.part) / u128::from(good.whole)) as u64);
     }
 
-    // Earlier releases state the availability as a share of the time, and name the deadline after their probes.
     clients["downtime_ns"] = json!(downtime.0);
     clients["measured_ns"] = json!(length.0);
-    clients["probe_deadline_ns"] = json!(requests.deadline.0);
     clients
 }

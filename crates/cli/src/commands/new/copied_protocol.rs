@@ -15,7 +15,7 @@ const NO_BUGS: &str = "\
 //! Planted bugs: mistakes that `--bug NAME` switches on. This copy has none.
 //!
 //! To plant one, list it here. Where the code should go wrong, import `Bug` from this folder's `mod.rs`, and ask
-//! `cx.config().bugs.makes(Bug::Mine)`. `caught_by` names the check that should fail; `list invariants` has them all.
+//! `cx.config().bugs.makes(Bug::Mine)`. `caught_by` names the check that should fail; `list checks` has them all.
 
 splitbrain::planted_bugs! {
     // Mine = \"mine\" { about: \"a node replies too early\", caught_by: \"durable-before-send\", source: \"my own\", }
