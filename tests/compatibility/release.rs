@@ -6,44 +6,68 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+#[derive(Clone, Copy)]
 pub struct Release {
     /// The name of the release's folder.
     pub name: &'static str,
 }
 
 impl Release {
-    pub fn folder(&self) -> PathBuf {
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compatibility").join(self.name)
+    pub fn folder(self) -> PathBuf {
+        root().join(self.name)
     }
 
     /// Returns a fresh copy of the stored files, so that a test cannot change the originals.
-    pub fn copy_files(&self, test: &str) -> PathBuf {
+    pub fn copy_files(self, test: impl AsRef<Path>) -> PathBuf {
         let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compatibility").join(self.name).join(test);
         if copy.exists() {
             fs::remove_dir_all(&copy).unwrap();
         }
 
-        copy_folder(&self.folder().join("files"), &copy);
+        let stored = self.folder().join("files");
+        for file in files_below(&stored) {
+            let target = copy.join(file.strip_prefix(&stored).unwrap());
+            fs::create_dir_all(target.parent().unwrap()).unwrap();
+            fs::copy(file, target).unwrap();
+        }
         copy
     }
 
-    /// Prepares a command line to run in `folder`. Spaces separate the arguments, and quotes have no special meaning.
-    pub fn command(&self, line: &str, folder: &Path) -> Command {
-        let mut words = line.split_whitespace();
-        let program = words.next().expect("a command starts with a program");
-
-        let mut command = Command::new(executable(program));
-        command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0").env("PATH", search_path(folder));
-        // The loader of a server would search Cargo's folders, and its run would depend on the path of the checkout.
-        command.env_remove("LD_LIBRARY_PATH");
-        command
+    /// Returns the transcripts that need real servers, or else all others.
+    pub fn transcripts(self, with_servers: bool) -> Vec<PathBuf> {
+        let mut all = files_below(&self.folder().join("transcripts"));
+        all.retain(|path| path.parent().unwrap().ends_with("servers") == with_servers);
+        all
     }
+}
+
+/// Returns the folder that has a folder for each release.
+pub fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compatibility")
+}
+
+/// Prepares a command line to run in `folder`. Spaces separate the arguments, and quotes have no special meaning.
+pub fn program(line: &str, folder: &Path) -> Command {
+    let mut words = line.split_whitespace();
+    let name = words.next().expect("a command starts with a program");
+
+    let mut command = Command::new(executable(name));
+    command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0").env("PATH", search_path(folder));
+    // The loader of a server would search Cargo's folders, and its run would depend on the path of the checkout.
+    command.env_remove("LD_LIBRARY_PATH");
+    command
 }
 
 /// Returns the path of splitbrain, or of one of today's examples.
 fn executable(program: &str) -> PathBuf {
     let splitbrain = Path::new(env!("CARGO_BIN_EXE_splitbrain"));
-    if program == "splitbrain" { splitbrain.to_owned() } else { splitbrain.with_file_name("examples").join(program) }
+    if program == "splitbrain" {
+        return splitbrain.to_owned();
+    }
+
+    let example = splitbrain.with_file_name("examples").join(program).with_extension(env::consts::EXE_EXTENSION);
+    assert!(example.exists(), "{} is missing: run `cargo build --release --examples`", example.display());
+    example
 }
 
 /// Puts the release's stubs first, so that a scenario of etcd or Redis is valid on a host without them.
@@ -69,16 +93,17 @@ pub fn read_lines(path: &Path) -> Vec<(usize, String)> {
     lines
 }
 
-fn copy_folder(from: &Path, to: &Path) {
-    fs::create_dir_all(to).unwrap();
-
-    for entry in fs::read_dir(from).unwrap() {
-        let entry = entry.unwrap();
-        let target = to.join(entry.file_name());
-        if entry.path().is_dir() {
-            copy_folder(&entry.path(), &target);
+/// Returns all files in a folder and its subfolders, in the order of their paths.
+pub fn files_below(folder: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            files.extend(files_below(&path));
         } else {
-            fs::copy(entry.path(), target).unwrap();
+            files.push(path);
         }
     }
+    files.sort();
+    files
 }

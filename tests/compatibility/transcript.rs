@@ -1,90 +1,35 @@
 //! Repeats recorded commands and compares their results. `README.md` describes the format.
 
-use crate::changes::changed_runs;
 use crate::json::{KeyPaths, key_paths};
-use crate::release::{Release, read, read_lines};
+use crate::release::{Release, program, read, read_lines};
 use serde_json::Value;
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 
-pub fn check(release: &Release, name: &str) {
+/// Runs each transcript in its own copy of the release's files, and reports all lines that do not hold.
+pub fn check_all(release: Release, transcripts: &[PathBuf]) {
+    let failures = Vec::from_iter(transcripts.iter().flat_map(|transcript| failures_in(release, transcript)));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+fn failures_in(release: Release, transcript: &Path) -> Vec<String> {
+    let name = transcript.strip_prefix(release.folder()).unwrap();
     let folder = release.copy_files(name);
-    let file = format!("transcripts/{name}.txt");
-    let changed = changed_runs(release);
     let mut latest = None;
     let mut failures = Vec::new();
 
-    for (number, line) in read_lines(&release.folder().join(&file)) {
+    for (number, line) in read_lines(transcript) {
         if let Some(command) = line.strip_prefix("$ ") {
-            let outcome = latest.insert(Outcome::of(release, command, &folder));
-            for added in changed.get(command).iter().flat_map(|change| &change.added) {
-                let problem = outcome.check(added, &folder).err();
-                failures
-                    .extend(problem.map(|problem| format!("{}: {command}\n  `+ {added}`: {problem}", release.name)));
-            }
+            latest = Some(Outcome::of(command, &folder));
             continue;
         }
 
         let outcome = latest.as_mut().expect("a transcript starts with a command");
-        let mut result = outcome.check(&line, &folder);
-        if let Some(change) = changed.get(&outcome.command) {
-            result = match line.strip_prefix("same ") {
-                _ if change.removed.contains(&line) => must_fail(result),
-                Some(files) => compare_corrected_chart(outcome, release, files, &folder),
-                None if line.starts_with("prints ") && line.contains(" steps") => prints_other_steps(&line, outcome),
-                None => of_changed_run(&line, result),
-            };
-        }
-
-        if let Err(problem) = result {
-            failures.push(format!("{}/{file}:{number}: {}\n  `{line}`: {problem}", release.name, outcome.command));
+        if let Err(problem) = outcome.check(&line, &folder) {
+            failures.push(format!("{}:{number}: {}\n  `{line}`: {problem}", transcript.display(), outcome.command));
         }
     }
-
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
-/// An exception that is not needed would hide the next change.
-fn must_fail(result: Result<(), String>) -> Result<(), String> {
-    if result.is_ok() { Err("this holds again: remove it from `changed-runs.txt`".to_owned()) } else { Ok(()) }
-}
-
-/// Judges a line about a changed run. Its verdict, its exit code and its keys must still be the same.
-fn of_changed_run(line: &str, result: Result<(), String>) -> Result<(), String> {
-    match line.split(" = ").next() {
-        Some("values .digest" | "values [].digest") => must_fail(result),
-        Some("values .steps") => Ok(()),
-        _ => result,
-    }
-}
-
-/// Judges a sentence with the number of steps of such runs. All other words must still be the same.
-fn prints_other_steps(line: &str, outcome: &Outcome) -> Result<(), String> {
-    let without_number = |text: &str| {
-        let (before, after) = text.split_once(" steps")?;
-        Some(format!("{}{after}", before.trim_end_matches(|c: char| c.is_ascii_digit())))
-    };
-
-    let expected = without_number(line.trim_start_matches("prints "));
-    let is_printed = outcome.stdout.lines().any(|printed| without_number(printed) == expected);
-    if is_printed { Ok(()) } else { Err(format!("found\n{}", outcome.stdout)) }
-}
-
-/// Judges the CSV of a chart whose values were corrected. It must have the columns and points of the stored file, and
-/// the values of the same command in a new output folder.
-fn compare_corrected_chart(outcome: &Outcome, release: &Release, files: &str, folder: &Path) -> Result<(), String> {
-    let (written, stored) = files.split_once(' ').ok_or("expected two files")?;
-    let points = |file: &str| -> Vec<String> {
-        let text = read(&folder.join(file));
-        let rows = text.lines().map(|row| row.split(',').take(5).collect::<String>());
-        text.lines().take(1).map(str::to_owned).chain(rows).collect()
-    };
-    if points(written) != points(stored) {
-        return Err(format!("found {:?}", points(written)));
-    }
-
-    let (out, name) = written.split_once('/').ok_or("expected a file in a folder")?;
-    Outcome::of(release, &outcome.command.replace(&format!("--out {out}"), "--out fresh"), folder);
-    compare_files(&format!("{written} fresh/{name}"), folder)
+    failures
 }
 
 /// The result of one command.
@@ -98,8 +43,8 @@ struct Outcome {
 }
 
 impl Outcome {
-    fn of(release: &Release, command: &str, folder: &Path) -> Self {
-        let output = release.command(command, folder).output().unwrap();
+    fn of(command: &str, folder: &Path) -> Self {
+        let output = program(command, folder).output().unwrap();
 
         Outcome {
             command: command.to_owned(),
@@ -120,7 +65,8 @@ impl Outcome {
             Some(("key", path)) => self.values_at(path).map(drop),
             Some(("values", expectation)) => self.check_values(expectation),
             Some(("same", files)) => compare_files(files, folder),
-            _ => Err("expected `exit`, `prints`, `warns`, `json`, `key`, `values` or `same`".to_owned()),
+            Some(("copy", files)) => copy_file(files, folder),
+            _ => Err("expected `exit`, `prints`, `warns`, `json`, `key`, `values`, `same` or `copy`".to_owned()),
         }
     }
 
@@ -142,7 +88,7 @@ impl Outcome {
     fn select_json(&mut self, source: &str, folder: &Path) -> Result<(), String> {
         let text = match source {
             "stdout" => self.stdout.clone(),
-            file => std::fs::read_to_string(folder.join(file)).map_err(|error| error.to_string())?,
+            file => fs::read_to_string(folder.join(file)).map_err(|error| error.to_string())?,
         };
 
         self.json = key_paths(&text).map_err(|error| error.to_string())?;
@@ -168,9 +114,16 @@ impl Outcome {
 fn compare_files(files: &str, folder: &Path) -> Result<(), String> {
     let (written, stored) = files.split_once(' ').ok_or("expected two files")?;
 
-    let found = std::fs::read_to_string(folder.join(written)).map_err(|error| error.to_string())?;
+    let found = fs::read_to_string(folder.join(written)).map_err(|error| error.to_string())?;
     if found != read(&folder.join(stored)) {
         return Err(format!("found\n{found}"));
     }
     Ok(())
+}
+
+fn copy_file(files: &str, folder: &Path) -> Result<(), String> {
+    let (from, to) = files.split_once(' ').ok_or("expected two files")?;
+    let to = folder.join(to);
+    fs::create_dir_all(to.parent().unwrap()).unwrap();
+    fs::copy(folder.join(from), to).map(drop).map_err(|error| error.to_string())
 }
