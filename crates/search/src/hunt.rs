@@ -28,6 +28,7 @@ mod covered;
 mod filed;
 pub(crate) mod futures;
 mod job;
+mod migration;
 mod opening;
 mod overlap;
 mod plans;

@@ -5,6 +5,7 @@
 //! have passed them too, so they first run on that program, as a *control*.
 
 mod hunt;
+mod migration;
 mod outdated;
 mod rate;
 
@@ -14,6 +15,7 @@ pub use rate::{Hypothesis, Rate};
 
 use crate::hunt::{FailureKind, Nearby, PlaceCount, Sighting};
 use crate::shrink::Reason;
+use migration::StoredControl;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -39,27 +41,22 @@ const CHEAP_SEEDS_AT_ONCE: u64 = 8;
 
 /// What the program that had the failure has shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "StoredControl")]
 pub struct Control {
     /// Among the other seeds of the stored scenario that had the chance to fail.
     pub rate: Rate,
     /// Whether another known bug can have caused some of those failures.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub shared: bool,
     /// For servers: the places that the stored run has reached.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<Sighting>,
     /// For servers: the `workload` from which the stored run was drawn, or some of its keys.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub written: Option<Map<String, Value>>,
-    /// Earlier releases have measured `rate` with a failpoint in place of a restart, and this one without.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unanchored: Option<Rate>,
-    /// They have also recorded that failpoint and the time of its strike.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    anchor: Option<Value>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    strike: Option<Value>,
+    /// For servers without `places`: a place of the failure that no failpoint of its scenario names.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub near: Option<Sighting>,
 }
 
 /// What the runs of a search have shown.

@@ -61,6 +61,7 @@ pub(super) struct Job {
 
 /// The result of a single run.
 #[derive(Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub(super) struct RunResult {
     pub plan: String,
     pub job: Job,

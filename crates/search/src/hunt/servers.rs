@@ -284,9 +284,6 @@ impl Strategy for Servers<'_> {
         self.untried.retain(|steps| !coverage.episodes.contains(steps));
         self.work += coverage.work;
         self.corpus.add(coverage);
-        if let Some(pair) = job.mutation.as_ref().and_then(|mutation| mutation.aim) {
-            self.corpus.end_try(pair, !coverage.has_missed);
-        }
         if let Some(nearby) = &mut hunt.nearby {
             let least = self.candidates[0].swarm.plain().kind().replay.seeds_min;
             nearby.is_long_enough = hunt.count + 1 >= least || self.work >= WORK_OF_AIM_MAX;

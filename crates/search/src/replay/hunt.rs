@@ -86,11 +86,12 @@ impl Stored<'_> {
         }
         let faults = self.ready.scenario().file.faults.iter().enumerate();
         let struck = faults.filter(|(index, _)| self.struck.is_none_or(|struck| struck.contains(index)));
-        let anchor =
-            self.control.and_then(|control| serde_json::from_value(control.anchor.as_ref()?["fault"].clone()).ok());
-        let place_of =
-            |fault: Fault| if let Kind::Failpoint(it) = fault.kind { Sighting::of_failpoint(&it) } else { None };
-        struck.map(|(_, fault)| fault.clone()).chain(anchor).filter_map(place_of).collect()
+        let place_of = |fault: &Fault| match &fault.kind {
+            Kind::Failpoint(failpoint) => Sighting::of_failpoint(failpoint),
+            _ => None,
+        };
+        let near = self.control.and_then(|control| control.near.clone());
+        struck.filter_map(|(_, fault)| place_of(fault)).chain(near).collect()
     }
 
     /// Returns the stored scenario, and the user's without any fault.

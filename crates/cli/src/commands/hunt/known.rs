@@ -114,7 +114,7 @@ fn rise(file: &FailureFile, hunted: Rate, entry: &Entry, searcher: Searcher) -> 
     }
 
     // A hunt turns away from a frequent failure, so its own count can hide a rise. Only an edit changes the control.
-    let earlier = file.control.as_ref().map(|control| control.unanchored.unwrap_or(control.rate))?;
+    let earlier = file.control.as_ref()?.rate;
     // An interrupt has left a control with only its places.
     if earlier.seeds == 0 {
         return None;

@@ -37,9 +37,6 @@ pub struct Coverage {
     pub work: u64,
     #[serde(skip)]
     pub struck: Vec<usize>,
-    /// In the results of earlier releases, whether the run has not tried its pair.
-    #[serde(skip_serializing)]
-    pub has_missed: bool,
 }
 
 /// The run that a hunt reports for a failure. It has only the faults which that needs.

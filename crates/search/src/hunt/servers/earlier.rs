@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 pub const HUNTS_UNSEEN_MAX: u32 = 30;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct CoveredByServers {
     /// The basic episodes that have had a run.
     pub episodes: Vec<Vec<Step>>,

@@ -1,7 +1,6 @@
 //! What a hunt adds to the variant of a seed. It becomes overrides, so one command repeats the run without the hunt.
 
 use super::MILLISECOND;
-use super::corpus::Pair;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{Nanos, Span};
@@ -53,11 +52,9 @@ pub struct Mutation {
     /// Only an aimed hunt has this, and it stores no results.
     #[serde(skip)]
     pub crowding: Option<Crowding>,
-    /// The results of earlier releases have these two: whether the last writes wait, and the only pair of the run.
+    /// Whether the last writes wait for reads. Only a stored run has this.
     #[serde(default, skip_serializing)]
     pub reads_first: bool,
-    #[serde(default, skip_serializing)]
-    pub aim: Option<Pair>,
 }
 
 pub fn start_of(fault: &Fault) -> Nanos {

@@ -5,7 +5,7 @@ use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM, Tenths};
 use super::in_millis;
 use crate::hunt::strategy::pick;
 use Begins::{After, During, Later};
-use Does::{Cut, Divide, KillAfterActions, LosePower, Pause, Reorder, Restart, SlowLinks, StallDisk};
+use Does::{Cut, Divide, LosePower, Pause, Reorder, Restart, SlowLinks, StallDisk};
 use Whom::{All, Follower, Leader, One, Others};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
@@ -46,8 +46,6 @@ enum Does {
     Reorder,
     /// A partition of any shape.
     Divide,
-    /// Only the coverage of earlier releases has this.
-    KillAfterActions,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -198,7 +196,6 @@ impl Cluster {
         let fits = match step.does {
             Cut | SlowLinks | Reorder | Divide => !is_alone,
             LosePower => self.is_durable,
-            KillAfterActions => false,
             Pause | StallDisk | Restart => true,
         };
         fits.then_some(Step { on, ..step })
@@ -225,7 +222,7 @@ impl Cluster {
                 Reorder if steps.len() == 1 => {
                     in_millis(self.written_length.clamp(long, self.timeout * REORDER_TIMEOUTS_MAX))
                 }
-                StallDisk | Reorder | KillAfterActions => long,
+                StallDisk | Reorder => long,
             };
 
             // A node that is down cannot fail.
@@ -289,7 +286,6 @@ impl Cluster {
                 with_latency(Latency::LogNormal(LogNormal { median, p99: median * SPREAD_OF_DELAYS, max }))
             }
             Divide => pick(&[Fault::from(Partition::new(Shape::Any)), Fault::from(Hold::new(Shape::Any))], draws),
-            KillAfterActions => unreachable!("it fits no cluster"),
         };
         fault.at(at).lasting(length)
     }
