@@ -233,7 +233,7 @@ fn a_panic_is_a_violation_and_its_choices_are_in_the_schedule() {
     let mut search = Search::<Dice>::new(2, DiceConfig { panics_at: Some([1, 2, 3]), ..DICE });
     let found = violation(&search);
     assert_eq!(found.invariant, "no-panic");
-    let evidence = found.evidence.as_str();
+    let evidence = &*found.evidence;
     assert!(
         evidence.starts_with("n2 panicked: n2 rolled [2, 3] with die 1 (tests/simulation/models/toys.rs:"),
         "{evidence}"

@@ -259,7 +259,7 @@ fn a_finding_names_the_disk_that_lied() {
             let told = match &summary.ending {
                 Ending::Violated(violation) => {
                     assert_ne!(violation.invariant, "no-panic", "{protocol} seed {seed}: {}", violation.evidence);
-                    violation.evidence.clone()
+                    violation.evidence.to_string()
                 }
                 Ending::Stalled(reasons) => reasons.join("; "),
                 Ending::Completed | Ending::Undecided(_) | Ending::Unplayable(_) => continue,

@@ -151,7 +151,7 @@ fn runs_are_held_to_the_bounds() {
 fn stalls_because(text: &str, seed: u64) -> String {
     let finished = run_text(text, seed);
     let Ending::Stalled(reasons) = &finished.summary.ending else { panic!("{:?}", finished.summary.ending) };
-    reasons[0].clone()
+    reasons[0].to_string()
 }
 
 /// A client that never leaves a node that only redirects it is never served. No protocol guarantees more.

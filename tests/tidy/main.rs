@@ -128,10 +128,11 @@ const BANNED: &[(&str, &str)] = &[
 const DECIDING: [&str; 6] = ["core", "consistency", "families", "parts", "engine", "protocols"];
 
 /// The types whose hash cannot be derived. Each one hashes exactly what its `eq` compares.
-const OWN_HASHES: [&str; 6] = [
+const OWN_HASHES: [&str; 7] = [
     // How often a bug has acted is a statistic.
     "Bugs",     // Its value follows from the rest of its owner.
-    "Cached",   // The order of insertion does not count.
+    "Cached",   // Its sentence has all its arguments.
+    "Evidence", // The order of insertion does not count.
     "Lookup",   // The node cannot be hashed, so the digest of its inputs replaces it.
     "Replayed", // Digests contain the hash of its list of nodes, however it stores them.
     "Tally",    // The type of another library has only an encoding.

@@ -14,6 +14,7 @@ use crate::states::{Queue, Segment, State};
 use crate::symmetry::Symmetry;
 use crate::threads::Threads;
 use crate::{liveness, room, start};
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 
 /// Runs a search to its end.
@@ -227,7 +228,11 @@ impl<'a> Breadth<'a> {
                 Ended::Interrupted
             }
             Stop::Panicked(evidence) => {
-                report.violation = Some(Violation { invariant: NO_PANIC.to_owned(), evidence, schedule: Vec::new() });
+                report.violation = Some(Violation {
+                    invariant: NO_PANIC.to_owned(),
+                    evidence: phrase!("{evidence}"),
+                    schedule: Vec::new(),
+                });
                 Ended::Violation
             }
             Stop::Asymmetry(_) => unreachable!("the search starts again after an asymmetry"),
@@ -239,7 +244,7 @@ impl<'a> Breadth<'a> {
         let Broken { invariant, mut evidence } = broken;
         let schedule =
             catch_panic(|| schedule(self.search, &self.learner.memory, &self.start, path)).unwrap_or_else(|panic| {
-                evidence += &format!(" (its schedule cannot be written: {})", panic.of_others());
+                evidence = phrase!("{evidence} (its schedule cannot be written: {})", panic.of_others());
                 Vec::new()
             });
         Violation { invariant: invariant.to_owned(), evidence, schedule }

@@ -5,10 +5,12 @@ use crate::intern::{AnyValue, Interner, Part};
 use crate::model::AnySearch;
 use crate::pairs::Pairs;
 use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::history_check::{Checked, Failure};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_core::spec::pattern::{Pattern, ToJson};
 use splitbrain_engine::cluster::panics::catch_panic;
+use splitbrain_engine::observe::checks::kind_of_message;
 use splitbrain_engine::observe::checks::{cannot_be_required, endless_syncs, never_happened, unrequested};
 use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_scenario::STRICTER;
@@ -42,18 +44,19 @@ impl Emitted {
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct Broken {
     pub invariant: &'static str,
-    pub evidence: String,
+    pub evidence: Evidence,
 }
 
 impl Broken {
     pub fn panic(node: NodeId, text: &dyn Display) -> Self {
-        Broken { invariant: NO_PANIC, evidence: format!("{node} panicked: {text}") }
+        Broken { invariant: NO_PANIC, evidence: evidence!("of-node", "{node} panicked: {text}") }
     }
 
     /// Describes a message that claims more than the disk of its sender contains.
     pub fn not_durable(node: NodeId, to: NodeId, message: &dyn Debug, why: &str) -> Self {
         let message = without_braces(&format!("{message:?}"));
-        Broken { invariant: DURABLE_BEFORE_SEND, evidence: format!("{node} sends {message} to {to}, but {why}") }
+        let evidence = evidence!(kind_of_message(&message), "{node} sends {message} to {to}, but {why}");
+        Broken { invariant: DURABLE_BEFORE_SEND, evidence }
     }
 
     /// Describes a node that keeps writing lazily in response to its own lazy writes.
@@ -107,7 +110,7 @@ impl<'a> Judge<'a> {
         let heard = catch_panic(|| self.hear_all(judgement, observations)).unwrap_or_else(|panic| {
             let (family, panic) = (self.tally.search.family.name, panic.of_others());
             let evidence = format!("the checker of the family `{family}` panicked: {panic}");
-            Err(Broken { invariant: NO_PANIC, evidence })
+            Err(Broken { invariant: NO_PANIC, evidence: phrase!("{evidence}") })
         });
         let after = heard?;
         self.known.insert(judgement, number, after);
@@ -217,10 +220,10 @@ impl<'a> Tally<'a> {
         };
         let Checked { count, verdict } = check();
         *histories += u64::from(count > 0);
-        match verdict {
+        match verdict.map_err(Failure::into_violation) {
             Ok(()) => {}
-            Err(Failure::Violated(evidence, _)) => return Err(Broken { invariant, evidence }),
-            Err(Failure::Undecided(why)) => _ = self.undecided.get_or_insert(why),
+            Err(Ok((evidence, _))) => return Err(Broken { invariant, evidence }),
+            Err(Err(why)) => _ = self.undecided.get_or_insert(why),
         }
         Ok(())
     }

@@ -5,6 +5,7 @@ use crate::judge::{Broken, Tally};
 use crate::options::Options;
 use crate::plan::Messages;
 use splitbrain_core::node::{Choices, NodeId, RequestId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::Panic;
@@ -60,7 +61,7 @@ pub(super) trait Model {
     /// Checks the observations of a step, and returns the memory of the invariants after them.
     fn judge(&self, before: &AnyValue, observations: &AnyValue, tally: &mut Tally) -> Result<AnyValue, Broken>;
     /// Returns what the nodes that are up wait for, according to the oracle.
-    fn waits_for(&self, judgement: &AnyValue, up: &[bool]) -> Option<String>;
+    fn waits_for(&self, judgement: &AnyValue, up: &[bool]) -> Option<Evidence>;
 }
 
 /// The part of a local state that determines which events are possible.

@@ -1,5 +1,7 @@
 //! The result of a search.
 
+use splitbrain_core::spec::evidence::Evidence;
+
 /// The reason why a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ended {
@@ -26,7 +28,7 @@ pub struct Violation {
     /// The name of the invariant.
     pub invariant: String,
     /// The evidence: what was observed, at which node, and what it contradicts.
-    pub evidence: String,
+    pub evidence: Evidence,
     /// A shortest path to the violation, as the lines of a schedule. All nodes have been started, in order, before the
     /// first line.
     pub schedule: Vec<String>,

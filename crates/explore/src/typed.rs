@@ -12,6 +12,7 @@ use crate::report::Report;
 use crate::step::{self, Item, Link, Local, Observation, Stepped};
 use splitbrain_core::node::sign::{AfterStep, Sign};
 use splitbrain_core::node::{Choices, Digest, NodeId, Op, Outcome, Reply, RequestId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::oracle::{Observed, Oracle};
 use splitbrain_core::spec::outline::Outline;
@@ -221,7 +222,7 @@ impl<N: Explorable> Model for Typed<'_, N> {
         Ok(AnyValue::new(after))
     }
 
-    fn waits_for(&self, judgement: &AnyValue, up: &[bool]) -> Option<String> {
+    fn waits_for(&self, judgement: &AnyValue, up: &[bool]) -> Option<Evidence> {
         judgement.get::<JudgementOf<N>>().oracle.is_quiescent(up).err()
     }
 }

@@ -5,6 +5,7 @@ use splitbrain_consistency::order::Budget;
 use splitbrain_consistency::transactions::{self, Assume, Builder, Model, Standing, judge_models};
 use splitbrain_consistency::workloads::Report;
 use splitbrain_core::node::Family;
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure};
@@ -15,15 +16,15 @@ pub type Events<F> = [Event<<F as Family>::Op, <F as Family>::Reply>];
 /// What a checker has found.
 pub enum Found {
     Nothing,
-    /// A sentence, and the indexes of the operations that show the anomaly.
-    Anomaly(String, Vec<usize>),
+    /// What is wrong, and the indexes of the operations that show the anomaly.
+    Anomaly(Evidence, Vec<usize>),
     Undecided(String),
 }
 
 impl Found {
     pub fn first_of(report: Report) -> Found {
         match report.findings.into_iter().next() {
-            Some(finding) => Found::Anomaly(finding.sentence, finding.operations),
+            Some(finding) => Found::Anomaly(evidence!(finding.anomaly, "{}", finding.sentence), finding.operations),
             None => report.undecided.map_or(Found::Nothing, Found::Undecided),
         }
     }
@@ -38,12 +39,15 @@ pub fn check<F: FamilySpec>(events: &Events<F>, checker: impl FnOnce(&History) -
             let operations = operations.iter().map(|operation| &history.operations[*operation]);
             let ends: Vec<usize> = operations.map(|one| one.ret.unwrap_or(one.call) as usize).collect();
             let shown: Vec<String> = ends.iter().map(|end| describe::<F>(events, *end)).collect();
-            Err(Failure::Violated(format!("{sentence}: {}", shown.join("; ")), ends.into_iter().max().unwrap_or(0)))
+            Err(Failure::Refuted(phrase!("{sentence}: {}", shown.join("; ")), ends.into_iter().max().unwrap_or(0)))
         }
         Err(BadLine { line, message }) => {
             let event = line as usize - 1;
             let operation = describe::<F>(events, event);
-            Err(Failure::Violated(format!("a reply has the wrong form: {operation}: {message}"), event))
+            Err(Failure::Refuted(
+                evidence!("malformed-reply", "a reply has the wrong form: {operation}: {message}"),
+                event,
+            ))
         }
     };
     Checked { count: events.iter().filter(|event| matches!(event.stage, Stage::Ok(_))).count() as u64, verdict }
@@ -143,7 +147,12 @@ pub fn isolation(history: &transactions::History, model: Model, advice: &str) ->
     let report = judge_models(history, Assume::default(), &[model], Budget::default());
     match report.against(model).next() {
         Some(finding) => Found::Anomaly(
-            format!("{} ({}{advice})", finding.anomaly.kind.meaning(), finding.anomaly),
+            evidence!(
+                format!("{:?}", finding.anomaly.kind),
+                "{} ({}{advice})",
+                finding.anomaly.kind.meaning(),
+                finding.anomaly
+            ),
             finding.transactions.iter().map(|transaction| *transaction as usize).collect(),
         ),
         None if report.standing(model) == Standing::Holds => Found::Nothing,

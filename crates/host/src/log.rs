@@ -1,8 +1,10 @@
 //! The lines that a program prints, and the excerpt of its log in a report.
 
 use splitbrain_core::node::Nanos;
+use splitbrain_core::node::places::form_of_cause;
 use splitbrain_core::node::places::{CAUSES, Exception};
 use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use std::collections::VecDeque;
 
 /// The number of lines that are kept for reports. The stack traces of a Go program can be this long.
@@ -100,6 +102,17 @@ pub fn plain(line: &str) -> String {
     first.chain(rest).collect::<String>().replace('\t', "  ")
 }
 
+/// The kind of the evidence against a program that writes too much.
+pub const FLOOD: &str = "flood";
+
+/// Adds the end of its log to the way in which a program has ended. All panics of a program have the same exit code, so
+/// the cause in the log becomes a part of the kind.
+pub fn with_log(how: &Evidence, log: &str) -> Evidence {
+    // The log of a flood is cut off at any line.
+    let cause = if how.kind() == FLOOD { String::new() } else { form_of_cause(log) };
+    evidence!(format!("{}{cause}", how.kind()), "{how}{log}")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -137,5 +150,34 @@ mod tests {
             assert!(lines.len() <= QUOTED && lines.contains(&root), "{text}");
             assert_eq!((lines[0], lines[lines.len() - 1]), ("ERROR cannot load", "exiting"));
         }
+    }
+
+    fn exit(lines: &[&str]) -> String {
+        let log = format!("; its log ends with:{QUOTE}{}", lines.join(QUOTE));
+        with_log(&evidence!("exit", "exits with code 1"), &log).kind().to_owned()
+    }
+
+    #[test]
+    fn the_root_exception_tells_exits_apart_and_earlier_errors_do_not() {
+        let (heading, frame, end) = ("ERROR Peer - Unable to load", "at a.B.c(B.java:3)", "ERROR Exiting with code 1");
+        let empty = exit(&[heading, "java.io.EOFException", frame, end]);
+        assert_eq!(exit(&["ERROR Tree - Digest mismatch", heading, "java.io.EOFException", frame, end]), empty);
+        assert_eq!(exit(&["java.net.ConnectException: refused", "Caused by: java.io.EOFException", end]), empty);
+        assert_eq!(exit(&[heading, "java.lang.RuntimeException: java.io.EOFException", end]), empty);
+
+        let old = |epoch| exit(&[heading, &format!("java.io.IOException: The epoch, {epoch}, is old"), frame, end]);
+        assert_eq!(old(1), old(7));
+        assert_ne!(old(1), empty);
+        assert_ne!(old(1), exit(&[heading, "java.io.IOException: No snapshot found", frame, end]));
+
+        let python = |last| exit(&["Traceback (most recent call last):", "File \"s.py\", line 3, in load", last]);
+        assert_ne!(python("KeyError: 3"), python("IndexError: 3"));
+        assert_ne!(python("store.Corrupt: bad header"), python("store.Corrupt: bad record"));
+    }
+
+    #[test]
+    fn a_flood_is_the_same_wherever_it_is_cut_off() {
+        let flood = |last| with_log(&evidence!(FLOOD, "floods"), &format!(":{QUOTE}{last}")).kind().to_owned();
+        assert_eq!(flood("java.lang.RuntimeException: again"), flood("Caused by: java.io.EOFException"));
     }
 }

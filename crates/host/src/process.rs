@@ -1,11 +1,13 @@
 //! A running program: its supervisor, the lines that it prints, and how it ends.
 
 use crate::inspection::Tap;
+use crate::log::FLOOD;
 use crate::log::{Lines, Log};
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_kernel::files::Request;
 use splitbrain_supervisor::{Channel, Crash, Exit, GuestId, Output, SharedNetwork, Snapshot, Status, Supervisor};
 use std::io;
@@ -149,12 +151,20 @@ pub fn crash_lines(Crash { what, frames }: Crash) -> impl Iterator<Item = LogLin
 }
 
 /// Says how a program has ended that should have kept running. Returns an error if it is not to blame.
-pub fn ending(status: Status) -> Result<String, String> {
+pub fn ending(status: Status) -> Result<Evidence, String> {
     match status {
-        Status::Ended(exit @ Exit::Code(0)) => Ok(format!("{exit}, but must stay in the foreground")),
-        Status::Ended(exit) => Ok(exit.to_string()),
-        Status::Floods => Ok("floods its output with 16 MiB or 100,000 writes without waiting".to_owned()),
+        Status::Ended(exit @ Exit::Code(0)) => Ok(phrase!("{}, but must stay in the foreground", exited(exit))),
+        Status::Ended(exit) => Ok(exited(exit)),
+        Status::Floods => Ok(evidence!(FLOOD, "floods its output with 16 MiB or 100,000 writes without waiting")),
         Status::Unsupported(why) => Err(why),
         Status::Waits(_) | Status::NeedsSpace => unreachable!("the program has ended"),
+    }
+}
+
+/// Says with which code or signal a program has ended.
+pub fn exited(exit: Exit) -> Evidence {
+    match exit {
+        Exit::Code(_) => evidence!("exit", "{exit}"),
+        Exit::Signal(_) => evidence!("signal", "{exit}"),
     }
 }

@@ -35,7 +35,7 @@ impl Recovery {
     pub fn of(ending: &Ending) -> Recovery {
         match ending {
             Ending::Completed => Recovery::Settled,
-            Ending::Stalled(reasons) => Recovery::Stalled(reasons.first().cloned().unwrap_or_default()),
+            Ending::Stalled(reasons) => Recovery::Stalled(reasons.first().map(ToString::to_string).unwrap_or_default()),
             Ending::Violated(_) | Ending::Undecided(_) | Ending::Unplayable(_) => Recovery::Unknown,
         }
     }

@@ -6,11 +6,12 @@
 #![expect(clippy::disallowed_types, reason = "the real time limits how long a native process may compute")]
 
 use crate::config::Config;
-use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Lines, OUTPUTS_MAX, Output, Process, Wait, Wake};
+use crate::process::{ASSERTIONS_VARIABLE, Lines, OUTPUTS_MAX, Output, Process, Wait, Wake, flood};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::{ioctl_fionbio, ioctl_fionread};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_scenario::isolation::Weakening;
 use std::collections::VecDeque;
 use std::fs;
@@ -103,7 +104,7 @@ impl Process for Native {
             let _ = self.assertions.0.read_to_end(&mut asserted);
             outputs.extend(self.assertions.1.add(&asserted).into_iter().map(Output::Assertion));
             if outputs.len() > OUTPUTS_MAX {
-                return (Vec::new(), Wait::Killed(FLOOD.to_owned()));
+                return (Vec::new(), Wait::Killed(flood()));
             }
             if wait != Wait::Input(None) {
                 return (outputs, wait);
@@ -132,13 +133,13 @@ impl Native {
                 let _ = pipe.take(self.limit.saturating_add(1)).read_to_end(bytes);
             }
             if written.iter().map(Vec::len).sum::<usize>() as u64 > self.limit {
-                return Wait::Killed(FLOOD.to_owned());
+                return Wait::Killed(flood());
             }
             if let Some(status) = status {
                 written[0].push(b'\n');
                 return Wait::Ended(match status.code() {
-                    Some(code) => format!("exits with code {code}"),
-                    None => format!("dies of signal {}", status.signal().unwrap_or(0)),
+                    Some(code) => evidence!("exit", "exits with code {code}"),
+                    None => evidence!("signal", "dies of signal {}", status.signal().unwrap_or(0)),
                 });
             }
             let has_read = line.is_empty() && ioctl_fionread(&self.stdin) == Ok(0);
@@ -148,7 +149,7 @@ impl Native {
             }
             before = now;
         }
-        Wait::Killed(format!("does not wait for input within {} s of real time", PATIENCE.as_secs()))
+        Wait::Killed(evidence!("busy", "does not wait for input within {} s of real time", PATIENCE.as_secs()))
     }
 
     /// Returns each thread with its numbers of context switches, or `None` if one of them does not sleep.

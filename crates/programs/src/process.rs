@@ -1,8 +1,11 @@
 //! The interface between a node and its running program.
 
+pub use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
+
 use crate::files::{Change, Inode, Request};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::external::LogLine;
+use splitbrain_host::log::FLOOD;
 
 pub use splitbrain_host::assertions::ASSERTIONS_VARIABLE;
 pub use splitbrain_host::log::Lines;
@@ -58,9 +61,9 @@ pub enum Wait {
     /// The answer whether the disk is full.
     Space,
     /// Nothing, because it has exited or trapped. The text completes a sentence that starts with the node's name.
-    Ended(String),
+    Ended(Evidence),
     /// Nothing, because it has exceeded a limit. The text has the same form.
-    Killed(String),
+    Killed(Evidence),
     /// Nothing, because it cannot be simulated. The text has the same form.
     Unsupported(String),
 }
@@ -80,4 +83,6 @@ pub enum Wake {
 pub const OUTPUTS_MAX: usize = 100_000;
 
 /// The end of a program that exceeds this limit, or `config.output`.
-pub const FLOOD: &str = "floods its output: it writes more than `config.output` or 100,000 times without waiting";
+pub fn flood() -> Evidence {
+    evidence!(FLOOD, "floods its output: it writes more than `config.output` or 100,000 times without waiting")
+}

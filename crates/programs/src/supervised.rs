@@ -1,9 +1,10 @@
 //! A native process under the supervisor, which simulates its clocks, threads and random numbers.
 
 use crate::config::Config;
-use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Output, Process, Wait, Wake};
+use crate::process::{ASSERTIONS_VARIABLE, Output, Process, Wait, Wake, flood};
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_host::inspection::Tap;
 use splitbrain_host::machine::{self, Environment};
 use splitbrain_host::process::{self, Event};
@@ -199,16 +200,19 @@ impl Supervised {
         let how = match status {
             Status::Waits(due) => return Wait::Input(due),
             Status::NeedsSpace => return Wait::Space,
-            Status::Floods => return Wait::Killed(FLOOD.to_owned()),
+            Status::Floods => return Wait::Killed(flood()),
             Status::Unsupported(why) => return Wait::Unsupported(why),
-            Status::Ended(exit) => exit.to_string(),
+            Status::Ended(exit) => process::exited(exit),
         };
         match self.process.supervisor.read_only_path() {
             Some(path) => Wait::Unsupported(format!(
                 "{how} after it could not write to {path}: use /tmp or the working directory"
             )),
             None if self.has_spoken => Wait::Ended(how),
-            None => Wait::Ended(format!("{how} before its first message (relative paths refer to a private folder)")),
+            None => Wait::Ended(evidence!(
+                "no-start",
+                "{how} before its first message (relative paths refer to a private folder)"
+            )),
         }
     }
 }

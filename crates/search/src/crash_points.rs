@@ -9,6 +9,7 @@ use crate::shrink::{Load, Reason};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use splitbrain_core::node::{BugCount, Nanos, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::schedule::timer_name;
@@ -38,7 +39,7 @@ pub struct CrashPoint {
 /// A run with a crash.
 pub struct Crashed {
     /// The reason why it failed, with the evidence. `None` if it did not fail.
-    pub failure: Option<(Reason, String)>,
+    pub failure: Option<(Reason, Evidence)>,
     /// Whether the run ended without a result.
     pub undecided: bool,
     /// The planted bugs, and how often each one has acted.

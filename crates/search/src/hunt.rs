@@ -37,6 +37,7 @@ mod search;
 mod servers;
 mod similar;
 mod strategy;
+mod unnamed;
 mod walks;
 
 pub use candidates::{Candidate, ForServers, candidates};
@@ -91,7 +92,7 @@ pub struct Found<'r> {
 impl Found<'_> {
     /// Returns its reason and its cause.
     pub fn kind(&self) -> FailureKind {
-        FailureKind { reason: self.reason.clone(), cause: self.cause.clone() }
+        FailureKind { reason: self.reason.clone(), cause: self.cause.clone(), sentence: self.evidence.clone() }
     }
 }
 
@@ -285,7 +286,7 @@ impl Hunt<'static> {
             }
             let drawn = strategy.draw(&job).into();
             let by_plan = vec![0; self.tallies.len()];
-            let FailureKind { reason, cause } = kind;
+            let FailureKind { reason, cause, .. } = kind;
             self.found.push(Found { seed, after: self.count, drawn, reason, cause, evidence, by_plan });
         }
         self.found[index].by_plan[plan] += 1;

@@ -156,6 +156,8 @@ pub struct Stored<'a> {
     pub seed: u64,
     /// The check that has failed, or `stalled`.
     pub check: &'a str,
+    /// The way in which it has failed, if its file says so.
+    pub kind: Option<&'a str>,
     /// What was observed. A scenario does not say.
     pub evidence: Option<&'a str>,
     /// The indexes of the faults that had an effect, if its file has them.
@@ -267,7 +269,8 @@ impl Stored<'_> {
     /// Returns the outcome of a run, and the number of its steps.
     fn judge(&self, seed: u64, run: &Summary) -> (Outcome, u64) {
         let outcome = if let Some((reason, evidence)) = Reason::of(run, &self.ready.scenario().file.expect) {
-            let kind = FailureKind { reason, cause: None };
+            let evidence = evidence.to_string();
+            let kind = FailureKind { reason, cause: None, sentence: evidence.clone() };
             Outcome::Failed(Box::new(Found { seed, strikes: Vec::new(), variant: None, kind, evidence }))
         } else if let Ending::Undecided(why) = &run.ending {
             Outcome::Undecided(format!("seed {seed} is undecided: {why}"))
@@ -286,10 +289,10 @@ impl Stored<'_> {
             || matches!(outcome, Outcome::Failed(found) if found.kind.reason.check == self.check)
     }
 
-    /// Returns whether a run fails the stored check with the same form of evidence.
+    /// Returns whether a run fails the stored check in the same way.
     fn has_its_reason(&self, outcome: &Outcome) -> bool {
         let Outcome::Failed(found) = outcome else { return false };
-        let is_same = |stored| Reason::new(self.check, stored) == found.kind.reason;
+        let is_same = |sentence| FailureKind::stored(self.check, self.kind, sentence, None).has_reason_of(&found.kind);
         found.kind.reason.check == self.check && self.evidence.is_none_or(is_same)
     }
 

@@ -2,7 +2,7 @@
 
 use crate::Nodes;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::actor::STEP;
+use splitbrain_core::spec::evidence::{Evidence, Since, phrase};
 use std::collections::VecDeque;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -80,22 +80,24 @@ impl<A> Changes<A> {
     }
 
     /// Lists the values by their nodes, with semicolons between these.
-    pub fn describe(&self, readings: &[Reading<A>], nodes: &Nodes<A>) -> String {
+    pub fn describe(&self, readings: &[Reading<A>], nodes: &Nodes<A>) -> Evidence {
         let values = |origin: Origin| {
             readings.iter().filter(move |reading| reading.origin == origin).map(|reading| match self.since(reading) {
-                Some(step) => format!("{}{STEP}{step})", reading.text),
-                None => reading.text.clone(),
+                Some(step) => phrase!("{}{}", reading.text, Since(step)),
+                None => phrase!("{}", reading.text),
             })
         };
 
         let mut parts = Vec::new();
         for node in nodes.ids() {
-            let down = nodes.get(node).is_none().then(|| "down".to_owned());
+            let down = nodes.get(node).is_none().then(|| phrase!("down"));
             let all = down.into_iter().chain(values(Origin::Memory(node))).chain(values(Origin::Disk(node)));
-            let all = Vec::from_iter(all).join(", ");
-            parts.extend((!all.is_empty()).then(|| format!("{node}: {all}")));
+            let all = Vec::from_iter(all);
+            if !all.is_empty() {
+                parts.push(phrase!("{node}: {}", Evidence::join(&all, ", ")));
+            }
         }
         parts.extend(values(Origin::History));
-        if parts.is_empty() { "all nodes up, whatever their states".to_owned() } else { parts.join("; ") }
+        if parts.is_empty() { phrase!("all nodes up, whatever their states") } else { Evidence::join(&parts, "; ") }
     }
 }

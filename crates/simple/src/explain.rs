@@ -5,6 +5,7 @@ use crate::setup::{Setup, Subject};
 use crate::show::{Shown, show};
 use crate::{Failure, FailureKind};
 use splitbrain_core::node::actor::FALSE_WITH;
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile, VerdictKind};
 use splitbrain_search::shrink::{Form, Schedule, first_failure, smallest_form};
@@ -47,11 +48,11 @@ pub(crate) fn describe(setup: &Setup, Finished { verdict, summary, .. }: &Finish
         (VerdictKind::Nondeterministic, _) => Failure::new(FailureKind::Nondeterministic, verdict.reasons.clone()),
         (_, Ending::Violated(violation)) => violated(setup, violation.invariant, &violation.evidence),
         (_, Ending::Stalled(reasons)) => {
-            let mut failure = Failure::new(FailureKind::Stalled, reasons.clone());
-            for reason in &mut failure.evidence {
+            let mut failure = Failure::new(FailureKind::Stalled, reasons.iter().map(Evidence::to_string).collect());
+            for (reason, line) in reasons.iter().zip(&mut failure.evidence) {
                 if let Some(property) = setup.property_in(reason) {
                     failure.check = Some(property.name.to_owned());
-                    *reason += &format!(" within {} after the faults", setup.shape.time_limit);
+                    *line += &format!(" within {} after the faults", setup.shape.time_limit);
                 }
             }
             failure
@@ -61,12 +62,12 @@ pub(crate) fn describe(setup: &Setup, Finished { verdict, summary, .. }: &Finish
 }
 
 /// Describes the violation of an invariant of the engine, and names the property if it is about one.
-pub(crate) fn violated(setup: &Setup, invariant: &str, evidence: &str) -> Box<Failure> {
+pub(crate) fn violated(setup: &Setup, invariant: &str, evidence: &Evidence) -> Box<Failure> {
     let always = setup.properties.iter().find(|property| property.kind == Kind::Always && property.name == invariant);
     let states = evidence.strip_prefix(FALSE_WITH).unwrap_or(evidence);
     let mut lines: Vec<String> = states.split("; ").map(str::to_owned).collect();
 
-    let (kind, check) = match (always, setup.property_in(&lines[0])) {
+    let (kind, check) = match (always, setup.property_in(evidence)) {
         (Some(property), _) => {
             lines.insert(0, failure_of(property));
             (FailureKind::Violated, invariant)

@@ -3,10 +3,11 @@
 use crate::evidence::{Changes, Origin};
 use crate::family::{Actors, Copied, Fact, Ignored, Source};
 use crate::history::History;
-use crate::properties::{Check, Kind, Rules, failure_of};
+use crate::properties::{Check, Kind, Rules};
 use crate::{Actor, Nodes};
-use splitbrain_core::node::actor::FALSE_WITH;
+use splitbrain_core::node::actor::{FALSE_WITH, never_true};
 use splitbrain_core::node::{NodeId, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, ensure};
 use splitbrain_core::spec::sometimes::{PropertyKind, Sometimes};
 use std::borrow::Cow;
@@ -64,7 +65,7 @@ impl<A: Actor> Observer<A> {
     }
 
     /// Describes the values that a property reads, if these can be seen.
-    fn values_of(&self, check: &Check<A>, nodes: &Nodes<A>) -> Option<String> {
+    fn values_of(&self, check: &Check<A>, nodes: &Nodes<A>) -> Option<Evidence> {
         let reader = self.rules.0.as_ref()?.reader.as_ref()?;
         Some(self.changes.0.describe(&reader(check.place, nodes), nodes))
     }
@@ -93,7 +94,7 @@ impl<A: Actor> Observer<A> {
 
     fn report_mistake(&mut self, results: &mut CheckResults) {
         if let Some(why) = self.mistake.0.get_mut().take() {
-            results.fail_own(NO_PANIC, why);
+            results.fail_own(NO_PANIC, why.into());
         }
     }
 
@@ -103,8 +104,8 @@ impl<A: Actor> Observer<A> {
         let counted = |kind| rules.of_kind(kind).filter(|check| !self.excepted.0.contains(&check.place));
 
         for check in counted(Kind::Always) {
-            let values = || self.values_of(check, &self.nodes).unwrap_or_else(|| self.nodes.describe());
-            let evidence = || format!("{FALSE_WITH}{}", values());
+            let values = || self.values_of(check, &self.nodes).unwrap_or_else(|| phrase!("{}", self.nodes.describe()));
+            let evidence = || phrase!("{FALSE_WITH}{}", values());
             results.check_own(check.property.name, ensure((check.holds)(&self.nodes)?, evidence));
         }
 
@@ -155,7 +156,7 @@ impl<A: Actor> Oracle<Actors<A>> for Observer<A> {
         self.report_mistake(results);
         match *seen {
             Observed::Fact(id, Fact::Copied(Copied { from: Source::Failure(why), .. })) => {
-                return results.fail_own(NO_PANIC, format!("{id} {why}"));
+                return results.fail_own(NO_PANIC, format!("{id} {why}").into());
             }
             Observed::Fact(id, Fact::Copied(copied)) => self.receive(id, copied, results),
             Observed::Fact(_, Fact::Result(request, result)) => return self.nodes.history.prepare(*request, result),
@@ -176,7 +177,7 @@ impl<A: Actor> Oracle<Actors<A>> for Observer<A> {
             Observed::Fact(..) | Observed::Holds(..) | Observed::Restarted(_) => return,
         }
         if let Err(why) = self.check(results) {
-            results.fail_own(NO_PANIC, why);
+            results.fail_own(NO_PANIC, why.into());
         }
     }
 
@@ -207,10 +208,10 @@ impl<A: Actor> Oracle<Actors<A>> for Observer<A> {
         matches!(self.first_unreached(&self.only(survivors)), Ok(None))
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         let nodes = self.only(survivors);
         let Some(check) = self.first_unreached(&nodes)? else { return Ok(()) };
-        let values = self.values_of(check, &nodes).map(|values| format!(": {FALSE_WITH}{values}"));
-        Err(failure_of(&check.property) + &values.unwrap_or_default())
+        let values = self.values_of(check, &nodes).map(|values| phrase!(": {FALSE_WITH}{values}"));
+        Err(phrase!("{}{}", never_true(check.property.name), values.unwrap_or_default()))
     }
 }

@@ -3,7 +3,7 @@
 use crate::Nodes;
 use crate::evidence::Reader;
 use crate::shape::Shape;
-use splitbrain_core::node::actor::NOT_TRUE;
+use splitbrain_core::node::actor::never_true;
 use std::any::Any;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -15,7 +15,7 @@ pub(crate) fn failure_of(Property { kind, name }: &Property) -> String {
     match kind {
         Kind::Always => format!("`{name}` is false"),
         Kind::Sometimes => format!("`{name}` was never true while all nodes were up"),
-        Kind::Eventually => format!("`{name}` {NOT_TRUE}"),
+        Kind::Eventually => never_true(name).to_string(),
     }
 }
 

@@ -102,9 +102,9 @@ pub(crate) fn check_store(history: &[Event<Request, Answer>]) -> Checked {
     }
 
     let OnStore { verdict, keys, .. } = linearizable(&events);
-    let verdict = verdict.map_err(|failure| match failure {
-        Failure::Violated(evidence, last) => Failure::Violated(evidence, places[last]),
-        Failure::Undecided(why) => Failure::Undecided(why),
+    let verdict = verdict.map_err(|failure| match failure.into_violation() {
+        Ok((evidence, last)) => Failure::Refuted(evidence, places[last]),
+        Err(why) => Failure::Undecided(why),
     });
     Checked { count: keys, verdict }
 }

@@ -4,8 +4,10 @@ use crate::properties::{Kind, Property, Seen, failure_of, is_raised};
 use crate::shape::Shape;
 use crate::{Failure, FailureKind};
 use serde_json::json;
+use splitbrain_core::node::actor::false_property;
 use splitbrain_core::node::actor::{Assumptions, Watch};
 use splitbrain_core::node::{Nanos, Span};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::LinkChange;
 use splitbrain_engine::faults::declared::Kind::Degrade;
@@ -137,9 +139,10 @@ impl Setup {
         Scenario::parse(&file.to_string(), self.name, &overrides)
     }
 
-    /// Returns the property whose failure a sentence describes.
-    pub fn property_in(&self, evidence: &str) -> Option<&Property> {
-        self.properties.iter().find(|property| evidence == failure_of(property))
+    /// Returns the property that stays false, if some evidence is about one.
+    pub fn property_in(&self, evidence: &Evidence) -> Option<&Property> {
+        let name = false_property(evidence)?;
+        self.properties.iter().find(|property| property.name == name)
     }
 
     /// Removes from a fault of a plan what the user has set, because the fault would replace it for the whole run.

@@ -28,7 +28,7 @@ pub(crate) fn show(shown: &Shown, failure: &mut Failure) {
         _ => format!("      the last {length} steps repeat forever"),
     }));
     failure.steps = lines;
-    failure.story = recording.story.lines().into_iter().map(|sentence| sentence.text).collect();
+    failure.story = recording.story.lines().into_iter().map(|sentence| sentence.text.to_string()).collect();
 
     #[cfg(feature = "pages")]
     match crate::page::write(shown, recording, failure) {

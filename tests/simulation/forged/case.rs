@@ -70,7 +70,7 @@ pub fn in_turn<F: Family>(operations: impl IntoIterator<Item = (u32, F::Op, F::R
 pub fn rejects<F: FamilySpec>(name: &'static str, wrong: &History<F>, right: &History<F>) -> &'static str {
     let check = F::HISTORY_CHECKS.iter().find(|check| check.invariant.name == name).expect(name).check;
     let verdict = check(wrong).verdict;
-    assert!(matches!(verdict, Err(Failure::Violated(..))), "{name} is not violated: {verdict:?}");
+    assert!(matches!(verdict, Err(Failure::Refuted(..))), "{name} is not violated: {verdict:?}");
     assert_eq!(check(right).verdict, Ok(()), "{name} rejects a correct history");
     name
 }

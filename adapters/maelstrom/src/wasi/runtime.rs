@@ -6,7 +6,7 @@ use splitbrain::node::{Nanos, Stream};
 use splitbrain_programs::Runtime;
 use splitbrain_programs::config::Config;
 use splitbrain_programs::files::Tree;
-use splitbrain_programs::process::{Output, Process, Wait, Wake};
+use splitbrain_programs::process::{Output, Process, Wait, Wake, evidence, phrase};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
@@ -158,7 +158,10 @@ impl Process for Instance {
         outputs.extend(system.stderr.add(b"\n").into_iter().map(Output::Log));
         (
             outputs,
-            result.map_or_else(|error| end(&system.wait, &error), |()| Wait::Ended("exits with code 0".to_owned())),
+            result.map_or_else(
+                |error| end(&system.wait, &error),
+                |()| Wait::Ended(evidence!("exit", "exits with code 0")),
+            ),
         )
     }
 }
@@ -173,15 +176,16 @@ fn end(wait: &Wait, error: &Error) -> Wait {
     names.truncate(FRAMES_MAX);
     let backtrace = if names.is_empty() { String::new() } else { format!("; backtrace: {}", names.join(" < ")) };
     match (wait, error.downcast_ref::<Trap>()) {
-        (Wait::Ended(how), _) => Wait::Ended(format!("{how}{backtrace}")),
-        (Wait::Killed(how), _) => Wait::Killed(format!("{how}{backtrace}")),
+        (Wait::Ended(how), _) => Wait::Ended(phrase!("{how}{backtrace}")),
+        (Wait::Killed(how), _) => Wait::Killed(phrase!("{how}{backtrace}")),
         (Wait::Unsupported(why), _) => Wait::Unsupported(format!("{why}{backtrace}")),
-        (_, Some(Trap::OutOfFuel)) => {
-            Wait::Killed(format!("runs out of fuel: it uses more than `config.fuel` without waiting{backtrace}"))
-        }
+        (_, Some(Trap::OutOfFuel)) => Wait::Killed(evidence!(
+            "busy",
+            "runs out of fuel: it uses more than `config.fuel` without waiting{backtrace}"
+        )),
         (_, Some(trap)) => {
-            Wait::Ended(format!("traps: {}{backtrace}", trap.to_string().trim_start_matches("wasm trap: ")))
+            Wait::Ended(evidence!("trap", "traps: {}{backtrace}", trap.to_string().trim_start_matches("wasm trap: ")))
         }
-        (_, None) => Wait::Killed(format!("cannot run: {}{backtrace}", error.root_cause())),
+        (_, None) => Wait::Killed(evidence!("no-start", "cannot run: {}{backtrace}", error.root_cause())),
     }
 }

@@ -6,7 +6,7 @@ use super::descriptors::{Descriptor, Target, preopened};
 use splitbrain::node::{Nanos, Stream};
 use splitbrain_programs::config::Config;
 use splitbrain_programs::files::Tree;
-use splitbrain_programs::process::{ASSERTIONS_VARIABLE, FLOOD, Lines, OUTPUTS_MAX, Output, Wait, Wake};
+use splitbrain_programs::process::{ASSERTIONS_VARIABLE, Lines, OUTPUTS_MAX, Output, Wait, Wake, evidence, flood};
 use std::collections::BTreeMap;
 
 /// The arguments of a call, as unsigned numbers. `path_open` has the most.
@@ -83,7 +83,7 @@ impl System {
     /// Executes a function of WASI.
     pub fn call(&mut self, name: &str, arguments: Arguments, memory: &mut Memory) -> Call {
         if self.printed > self.printed_max || self.written > WRITTEN_MAX || self.outputs.len() > OUTPUTS_MAX {
-            return Err(Stop::Wait(Wait::Killed(FLOOD.to_owned())));
+            return Err(Stop::Wait(Wait::Killed(flood())));
         }
         self.clocks.before_call(name)?;
         let [a, b, c, d, e, f, g, ..] = arguments;
@@ -97,8 +97,8 @@ impl System {
             "poll_oneoff" => self.poll((a, c), b, memory).and_then(|count| memory.put_size(d, count)),
             "random_get" => memory.bytes((a, b)).map(|bytes| bytes.fill_with(|| self.random.next_word() as u8)),
             "sched_yield" => Ok(()),
-            "proc_exit" => Err(Stop::Wait(Wait::Ended(format!("exits with code {}", a as i32)))),
-            "proc_raise" => Err(Stop::Wait(Wait::Ended(format!("dies of signal {a}")))),
+            "proc_exit" => Err(Stop::Wait(Wait::Ended(evidence!("exit", "exits with code {}", a as i32)))),
+            "proc_raise" => Err(Stop::Wait(Wait::Ended(evidence!("signal", "dies of signal {a}")))),
             "fd_read" => self.read(a, (b, c), None, memory).and_then(|count| memory.put_size(d, count)),
             "fd_pread" => self.read(a, (b, c), Some(d), memory).and_then(|count| memory.put_size(e, count)),
             "fd_write" => self.write(a, memory.gather((b, c))?, None).and_then(|count| memory.put_size(d, count)),

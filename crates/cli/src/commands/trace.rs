@@ -186,8 +186,7 @@ fn in_words(ready: &dyn Runnable, (seed, finished): (u64, &Finished), shown: &Sh
         steps.number_as_in(recording);
     }
 
-    let (answer, reasons) = failure(finished, &Vocabulary::of(&ready.harness()));
-    let answer = steps.numbers(recording).renumbered(&answer);
+    let (answer, reasons) = failure(finished, &Vocabulary::of(&ready.harness()), Some(&steps.numbers(recording)));
     let mut lines = [vec![answer], reasons, vec![String::new()], steps.text(LINES_MAX)].concat();
     lines.extend(other_names(&ready.harness()));
     lines.push("--verbose shows all lines of these steps".to_owned());

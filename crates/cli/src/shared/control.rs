@@ -22,9 +22,9 @@ pub(crate) struct Searcher<'a> {
 }
 
 pub(crate) fn stored<'a>(file: &'a FailureFile, ready: &'a dyn Runnable) -> Stored<'a> {
-    let FailureFile { seed, check, evidence, struck, control, .. } = file;
+    let FailureFile { seed, check, kind, evidence, struck, control, .. } = file;
     let (struck, control) = (struck.as_deref(), control.as_ref());
-    Stored { ready, seed: seed.0, check, evidence: Some(evidence), struck, control }
+    Stored { ready, seed: seed.0, check, kind: kind.as_deref(), evidence: Some(evidence), struck, control }
 }
 
 impl Searcher<'_> {

@@ -50,7 +50,7 @@ fn failure_in(path: &Path) -> Result<Option<FailureFile>, String> {
 }
 
 pub(crate) fn kind_of(file: &FailureFile) -> FailureKind {
-    FailureKind { reason: Reason::new(&file.check, &file.evidence), cause: file.cause.clone() }
+    FailureKind::stored(&file.check, file.kind.as_deref(), &file.evidence, file.cause.clone())
 }
 
 /// Returns the failures of a scenario that a folder has, and that are not marked as fixed.
@@ -71,7 +71,7 @@ pub(crate) fn mark_shared_controls(folder: &Path) -> Result<(), Failure> {
     for (path, file) in &open {
         let mut others = open.iter().filter(|(other, it)| other != path && it.id == file.id).map(|(_, it)| kind_of(it));
         // A copy of the file is no other bug.
-        let is_shared = others.any(|other| other != kind_of(file) && other.can_pass_for(&kind_of(file)));
+        let is_shared = others.any(|other| !other.is_same_as(&kind_of(file)) && other.can_pass_for(&kind_of(file)));
         if let Some(mut control) = file.control.clone().filter(|control| is_shared && !control.shared) {
             control.shared = true;
             update(path, &FailureFile { control: Some(control), ..file.clone() })?;
@@ -99,8 +99,9 @@ fn of_group(opened: &Opened, group: &Group) -> Result<Option<FailureFile>, Failu
     let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
     let ready = drawn.as_deref().unwrap_or(opened.ready.as_ref());
     let evidence = group.evidence.join("; ");
-    let file = describe(ready, seed, "", (&Reason::new(&group.cause, &evidence), &evidence), &Recording::default())?;
-    Ok(Some(with_workload(file, opened)))
+    let file = describe(ready, seed, "", (&Reason::new(&group.cause, ""), &evidence), &Recording::default())?;
+    // A sweep keeps only the sentences.
+    Ok(Some(with_workload(FailureFile { kind: None, ..file }, opened)))
 }
 
 /// Repeats the failure of a hunt and describes it. After an interrupt, the file has all but the fingerprints of the

@@ -5,17 +5,25 @@ mod usage;
 pub use usage::{Review, Site, Usage, Use, Watch, Watcher};
 
 use crate::node::NodeId;
+use crate::spec::evidence::{Evidence, evidence};
 use std::fmt;
 use std::sync::Arc;
 
 /// What precedes the values in the evidence against an `always` property.
 pub const FALSE_WITH: &str = "it is false with ";
 
-/// What precedes the number of the step that has last changed one of these values.
-pub const STEP: &str = " (since step ";
+/// What precedes the name of an `eventually` property in the kind of its evidence.
+const EVENTUALLY: &str = "eventually ";
 
-/// What follows the name of an `eventually` property in the reason for a stall.
-pub const NOT_TRUE: &str = "does not become true";
+/// Returns the reason for a stall in which the `eventually` property with this name stays false.
+pub fn never_true(name: &str) -> Evidence {
+    evidence!(format!("{EVENTUALLY}{name}"), "`{name}` does not become true")
+}
+
+/// Returns the name of the property, if some evidence contains the result of [`never_true`].
+pub fn false_property(evidence: &Evidence) -> Option<&str> {
+    evidence.kind().strip_prefix(EVENTUALLY)
+}
 
 /// What a design says about itself. A built-in protocol has a family and constants for this.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

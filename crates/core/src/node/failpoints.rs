@@ -5,6 +5,7 @@
 
 use super::places::{CallKind, Place, PlaceId, matches_pattern};
 use super::{Nanos, NodeId, SortedSet};
+use crate::spec::evidence::Evidence;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
@@ -191,7 +192,7 @@ pub trait CrashStates: Debug + Send + Sync {
 #[derive(Clone, Debug)]
 pub struct Restart {
     /// How the server has ended, or that it has not become ready. Perhaps that is only because it is alone.
-    pub failure: Option<String>,
+    pub failure: Option<Evidence>,
     pub work: u64,
 }
 

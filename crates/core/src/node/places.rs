@@ -1,5 +1,6 @@
 //! The places in a program at which a fault can strike: its calls that write, sync, rename, read, send or log.
 
+use crate::spec::escape::QUOTE;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -216,6 +217,24 @@ pub fn form_of_line(line: &str) -> String {
 
     let words = message.split_whitespace().map(|word| word.trim_matches(|letter: char| letter.is_ascii_punctuation()));
     words.filter(|word| word.len() > 1 && is_word(word)).take(WORDS_MAX).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the words of the quoted lines that say why a program has ended.
+pub fn form_of_cause(quotation: &str) -> String {
+    let quoted: Vec<&str> = quotation.split(QUOTE).skip(1).collect();
+    if let Some(Exception { class, message, .. }) = Exception::last(&quoted) {
+        return format!(": {class}: {}", form_of_line(message));
+    }
+
+    let names_a_cause = |line: &str| CAUSES.concat().iter().any(|word| line.to_lowercase().contains(word));
+    match quoted[..] {
+        // After such a heading, Rust has its message in the next line, and Python in the last.
+        [first, second, .., last] if names_a_cause(first) && first.ends_with(':') => {
+            format!(": {}: {}", form_of_line(second), form_of_line(last))
+        }
+        [first, ..] if names_a_cause(first) => format!(": {}", form_of_line(first)),
+        _ => String::new(),
+    }
 }
 
 #[cfg(test)]

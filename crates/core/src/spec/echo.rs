@@ -2,6 +2,7 @@
 
 use crate::compact::Lookup;
 use crate::node::{ClientId, Family, NodeId, Outcome, RequestId, Stream};
+use crate::spec::evidence::{Evidence, evidence};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use crate::spec::oracle::{CheckResults, Observed, Oracle};
 use crate::spec::story::{Narrator, Remark, Remarks, Setting};
@@ -112,11 +113,14 @@ impl Oracle<Echo> for EchoOracle {
 }
 
 impl EchoOracle {
-    fn faithful(&self, node: NodeId, request: RequestId, heard: u64) -> Result<(), String> {
+    fn faithful(&self, node: NodeId, request: RequestId, heard: u64) -> Result<(), Evidence> {
         match self.said.get(&request) {
             Some(said) if *said == heard => Ok(()),
-            Some(said) => Err(format!("{node} answered {request} with {heard} instead of {said}")),
-            None => Err(format!("{node} answered {request} with {heard}, but no node has received that request")),
+            Some(said) => Err(evidence!("wrong-echo", "{node} answered {request} with {heard} instead of {said}")),
+            None => Err(evidence!(
+                "wrong-echo",
+                "{node} answered {request} with {heard}, but no node has received that request"
+            )),
         }
     }
 }

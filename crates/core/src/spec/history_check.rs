@@ -1,6 +1,7 @@
 //! Checks of everything that the clients of a run have seen. They run once, at the end.
 
 use crate::node::Family;
+use crate::spec::evidence::Evidence;
 use crate::spec::family::Invariant;
 use crate::spec::history::History;
 
@@ -29,6 +30,22 @@ pub enum Failure {
     /// The history violates the check. Contains a sentence of evidence and the index of the event that completes the
     /// violation.
     Violated(String, usize),
+    /// The same with evidence that is data. The built-in checks return this.
+    Refuted(Evidence, usize),
     /// The checker gave up. Contains the reason.
     Undecided(String),
+}
+
+impl Failure {
+    /// Returns the evidence, and the index of the event that completes the violation.
+    ///
+    /// # Errors
+    /// Returns the reason if the checker gave up.
+    pub fn into_violation(self) -> Result<(Evidence, usize), String> {
+        match self {
+            Failure::Violated(sentence, last) => Ok((sentence.into(), last)),
+            Failure::Refuted(evidence, last) => Ok((evidence, last)),
+            Failure::Undecided(why) => Err(why),
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! The part of a family that only real servers need.
 
 use crate::node::{Family, Nanos};
+use crate::spec::evidence::Evidence;
 use crate::spec::family::ReadBack;
 use crate::spec::history::History;
 use serde_json::Value;
@@ -11,6 +12,9 @@ pub struct Machines<F: Family> {
     /// Decides about the next round of final reads. These rounds replace the read-back of the generator.
     pub next_round: fn(&History<F>, &Rounds) -> Round<F::Op>,
 }
+
+/// The kind of the reason for a stall in which a server has not come up.
+pub const NOT_READY: &str = "not-ready";
 
 /// The state of the final reads.
 pub struct Rounds<'a> {
@@ -37,5 +41,5 @@ pub enum Round<O> {
     /// The checks can decide.
     Done,
     /// The run has stalled for this reason.
-    Stalled(String),
+    Stalled(Evidence),
 }

@@ -6,6 +6,7 @@
 
 pub mod echo;
 pub mod escape;
+pub mod evidence;
 pub mod family;
 pub mod field;
 pub mod history;

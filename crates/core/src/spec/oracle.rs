@@ -1,6 +1,7 @@
 //! The interface of oracles. An oracle remembers what has happened in a run and checks each new event against it.
 
 use crate::node::{Family, Nanos, NodeId, Outcome, RequestId};
+use crate::spec::evidence::Evidence;
 use crate::spec::family::Invariant;
 use crate::spec::names::unknown;
 use crate::spec::sometimes::Sometimes;
@@ -74,7 +75,7 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     ///
     /// # Errors
     /// Returns a description of what is still missing.
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         let _ = survivors;
         Ok(())
     }
@@ -113,7 +114,7 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     /// Names something that the cluster should have finished, if all nodes have been calm for the protocol's
     /// [`due_bound`](crate::node::Protocol::due_bound). Unlike quiescence, this must hold while clients work.
     #[doc(hidden)]
-    fn unfinished(&self) -> Option<String> {
+    fn unfinished(&self) -> Option<Evidence> {
         None
     }
     /// Returns the change of members that an administrator wants for good, if it is open and its nodes work.
@@ -191,14 +192,14 @@ impl Time {
 /// # Errors
 /// Returns the evidence if the condition is false.
 #[inline]
-pub fn ensure(condition: bool, evidence: impl FnOnce() -> String) -> Result<(), String> {
+pub fn ensure<E>(condition: bool, evidence: impl FnOnce() -> E) -> Result<(), E> {
     if condition { Ok(()) } else { Err(describe(evidence)) }
 }
 
 /// Keeps the formatting of evidence out of the code that runs for every fact.
 #[cold]
 #[inline(never)]
-fn describe(evidence: impl FnOnce() -> String) -> String {
+fn describe<E>(evidence: impl FnOnce() -> E) -> E {
     evidence()
 }
 
@@ -230,8 +231,8 @@ pub struct CheckResults {
     own_counters: Vec<Counter>,
     /// The properties that must hold sometimes, and have.
     reached: Vec<&'static str>,
-    /// The first violation: the index of the invariant, and a sentence of evidence.
-    pub violated: Option<(usize, String)>,
+    /// The first violation: the index of the invariant, and the evidence.
+    pub violated: Option<(usize, Evidence)>,
     /// The name that the user has given to that violation.
     own_name: Option<&'static str>,
     /// The names of all checks that are disabled, also of those that are no invariants.
@@ -275,7 +276,7 @@ impl CheckResults {
     /// index of its invariant in `table`, and the evidence.
     #[doc(hidden)]
     #[inline]
-    pub fn nested(&mut self, table: &[Invariant], check: impl FnOnce(&mut Self)) -> Option<(usize, String)> {
+    pub fn nested(&mut self, table: &[Invariant], check: impl FnOnce(&mut Self)) -> Option<(usize, Evidence)> {
         let nested = self.nested.get_or_insert_default();
         if nested.counters.len() != table.len() {
             **nested = CheckResults::new(table, &[]);
@@ -307,19 +308,19 @@ impl CheckResults {
         self.time = time;
     }
 
-    /// Reports a check of the invariant at index `place`. For a violation, `result` contains a sentence of evidence:
-    /// what was seen, where, and what it contradicts.
+    /// Reports a check of the invariant at index `place`. For a violation, `result` contains [`Evidence`] or a
+    /// sentence: what was seen, where, and what it contradicts.
     #[inline]
-    pub fn check(&mut self, place: usize, result: Result<(), String>) {
+    pub fn check(&mut self, place: usize, result: Result<(), impl Into<Evidence>>) {
         // Disabled checks are counted too, and `counts` leaves them out.
         self.met(place, 1);
         if let Err(evidence) = result {
-            self.fail(place, evidence);
+            self.fail(place, evidence.into());
         }
     }
 
     #[cold]
-    fn fail(&mut self, place: usize, evidence: String) {
+    fn fail(&mut self, place: usize, evidence: Evidence) {
         if self.counters[place].enabled && self.violated.is_none() {
             self.violated = Some((place, evidence));
         }
@@ -327,7 +328,7 @@ impl CheckResults {
 
     /// Reports a check that consists of one condition. Calls `evidence` only if it is false.
     #[inline]
-    pub fn require(&mut self, place: usize, condition: bool, evidence: impl FnOnce() -> String) {
+    pub fn require<E: Into<Evidence>>(&mut self, place: usize, condition: bool, evidence: impl FnOnce() -> E) {
         self.check(place, ensure(condition, evidence));
     }
 
@@ -356,7 +357,7 @@ impl CheckResults {
     /// Ends the run as undecided, unless a check has already failed. The exhaustive search does not support this.
     #[doc(hidden)]
     pub fn give_up(&mut self, why: String) {
-        self.violated.get_or_insert((Self::GIVEN_UP, why));
+        self.violated.get_or_insert((Self::GIVEN_UP, why.into()));
     }
 
     /// The index in [`CheckResults::violated`] after [`CheckResults::give_up`].
@@ -393,7 +394,7 @@ mod tests {
         results.require_named("validity", true, String::new);
         results.require_named("validity", false, || "nobody proposed 7".to_owned());
         assert_eq!(results.counts(TABLE), [("agreement", 1), ("validity", 2)]);
-        assert_eq!(results.violated, Some((1, "nobody proposed 7".to_owned())));
+        assert_eq!(results.violated, Some((1, "nobody proposed 7".into())));
     }
 
     #[test]

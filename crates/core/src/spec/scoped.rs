@@ -2,6 +2,7 @@
 //! *scope*. Facts carry their scope, and every scope is checked separately.
 
 use crate::node::{ClientId, Family, Outcome, RequestId, SortedMap, Stream};
+use crate::spec::evidence::{Evidence, phrase};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, ReadBack};
 use crate::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use serde::Serialize;
@@ -61,7 +62,7 @@ impl<F: FamilySpec> Oracle<Scoped<F>> for PerScope<F::Oracle> {
             self.scopes.entry(scope).or_insert_with(|| F::Oracle::new(nodes)).observe(&seen, results);
             // Scopes use the same names of nodes and terms, so the evidence must name the scope.
             if let Some((_, evidence)) = &mut results.violated {
-                *evidence = format!("in g{}: {evidence}", u64::from(scope) + 1);
+                *evidence = phrase!("in g{}: {evidence}", u64::from(scope) + 1);
             }
         };
         match seen {
@@ -90,9 +91,9 @@ impl<F: FamilySpec> Oracle<Scoped<F>> for PerScope<F::Oracle> {
         }
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         let in_scope = |(scope, oracle): (&Scope, &F::Oracle)| {
-            oracle.is_quiescent(survivors).map_err(|why| format!("in g{}: {why}", u64::from(*scope) + 1))
+            oracle.is_quiescent(survivors).map_err(|why| phrase!("in g{}: {why}", u64::from(*scope) + 1))
         };
         self.scopes.iter().try_for_each(in_scope)
     }

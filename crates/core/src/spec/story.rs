@@ -3,6 +3,7 @@
 //! A story describes a run, and never decides its verdict. For most families, [`Remarks`] is enough.
 
 use crate::node::{Family, Nanos, NodeId, SortedMap};
+use crate::spec::evidence::{Evidence, phrase};
 use crate::spec::measure::Sample;
 use crate::spec::oracle::Observed;
 use std::fmt::Display;
@@ -24,10 +25,10 @@ impl Moment {
     }
 }
 
-/// Writes the time, or the step while no time has passed.
+/// Writes the time, or the step while no time has passed. In a [`phrase!`], a report can renumber that step.
 impl Display for Moment {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if self.time == Nanos::ZERO { write!(f, "step {}", self.step) } else { f.write_str(&self.time.rounded()) }
+        f.write_str(&phrase!("{}", self))
     }
 }
 
@@ -37,18 +38,18 @@ impl Display for Moment {
 pub struct Sentence {
     /// The moment of the event. `None` for a sentence about the whole run.
     pub at: Option<Moment>,
-    /// The text, in the present tense and without a full stop.
-    pub text: String,
+    /// The text, in the present tense and without a full stop. A report renumbers the moments among its arguments.
+    pub text: Evidence,
 }
 
 impl Sentence {
     /// Describes an event.
-    pub fn event(at: Moment, text: impl Into<String>) -> Self {
+    pub fn event(at: Moment, text: impl Into<Evidence>) -> Self {
         Sentence { at: Some(at), text: text.into() }
     }
 
     /// Describes the whole run.
-    pub fn summary(text: impl Into<String>) -> Self {
+    pub fn summary(text: impl Into<Evidence>) -> Self {
         Sentence { at: None, text: text.into() }
     }
 }

@@ -7,6 +7,7 @@ use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
 use crate::observe::story::Story;
 use splitbrain_core::node::{BugCount, NodeId, RequestId, Stream, external};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, OpenChange};
 use splitbrain_core::spec::picture::{Picture, Votes};
 use splitbrain_core::spec::sometimes::Sometimes;
@@ -125,14 +126,14 @@ pub(crate) trait AnyMessage: Debug {
 
 /// The questions to an [`Oracle`](splitbrain_core::spec::oracle::Oracle) and its family, under the same names.
 pub(crate) trait AnyOracle {
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String>;
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence>;
     fn is_at_rest(&self, survivors: &[bool]) -> bool;
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults);
     fn begin_bound(&mut self);
     fn keeps_up(&self, survivors: &[bool]) -> bool;
     fn known(&self, survivors: &[bool]) -> u64;
     fn backlog(&self, survivors: &[bool]) -> Backlog;
-    fn unfinished(&self) -> Option<String>;
+    fn unfinished(&self) -> Option<Evidence>;
     fn open_change(&self, works: &[bool]) -> Option<OpenChange>;
     fn begin_story(&mut self, setting: &Setting);
     fn begin_picture(&mut self, setting: &Setting, picture: &mut Picture);

@@ -8,6 +8,7 @@ use crate::cluster::state::Cluster;
 use crate::observe::summary::Ending;
 use crate::observe::trace::{Recording, TraceEvent};
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 impl Cluster {
     /// Reports a panic as a violation that ends the run. Resumes a panic of the engine itself.
@@ -16,13 +17,13 @@ impl Cluster {
         let (context, node) = (self.context(self.actor), (self.steps > 0).then_some(self.actor));
         let (node, evidence) = match (panic.origin(), self.running) {
             (Origin::Machinery, _) => panic.resume(),
-            (_, Running::Node) => (node, format!("{} panicked: {panic}", self.actor)),
+            (_, Running::Node) => (node, evidence!("of-node", "{} panicked: {panic}", self.actor)),
             (_, Running::Engine) if self.judge.checking => (node, family_panicked(family, "checker", &panic)),
             (_, Running::Family) => (None, family_panicked(family, "code", &panic)),
             // The engine was running foreign code that is not marked as such: it compared, cloned or dropped a message.
             (Origin::Family, Running::Engine) => (node, family_panicked(family, "code", &panic)),
             (Origin::Protocol | Origin::Elsewhere, Running::Engine) => {
-                (node, format!("{} panicked: {panic}", self.actor))
+                (node, evidence!("of-node", "{} panicked: {panic}", self.actor))
             }
             (Origin::Std, Running::Engine) => panic.resume(),
         };
@@ -55,6 +56,6 @@ pub(crate) fn record_ending(ending: &Ending, recording: Option<&mut Recording>) 
 }
 
 /// Describes a panic in the code of a family.
-fn family_panicked(family: &str, what: &str, panic: &Panic) -> String {
-    format!("the {what} of the family `{family}` panicked: {panic}")
+fn family_panicked(family: &str, what: &str, panic: &Panic) -> Evidence {
+    evidence!(format!("of-{what}"), "the {what} of the family `{family}` panicked: {panic}")
 }

@@ -9,6 +9,7 @@ use crate::observe::plain::without_braces;
 use crate::observe::summary::{DiskLoss, Ending};
 use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{Digest, Nanos, NodeId, NotDurable, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, names_in, phrase};
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_core::spec::outline::Outline;
@@ -59,8 +60,8 @@ const GIVEN_UP: Invariant = Invariant { name: "", meaning: "", source: "" };
 pub struct Violation {
     /// The name of the check.
     pub invariant: &'static str,
-    /// What was observed, where, and what it contradicts.
-    pub evidence: String,
+    /// Its kind, the nodes, requests and steps that it is about, and a sentence about them.
+    pub evidence: Evidence,
     /// The step of the run, from 1.
     pub step: u64,
     /// The simulated time.
@@ -78,7 +79,7 @@ impl Violation {
 
     pub(crate) fn ending(&self) -> Ending {
         if self.invariant == GIVEN_UP.name {
-            Ending::Undecided(self.evidence.clone())
+            Ending::Undecided(self.evidence.to_string())
         } else {
             Ending::Violated(self.clone())
         }
@@ -215,10 +216,12 @@ impl Judge {
     /// Reports a message that claims more than the disk of its sender contains.
     #[cold]
     pub fn not_durable(&mut self, context: CheckContext, sent: Outgoing, why: NotDurable) {
-        self.fail(context, DURABLE_BEFORE_SEND, format!("{} sends {}, but {why}", context.node, sent.text()));
+        let message = sent.text();
+        let evidence = evidence!(kind_of_message(&message), "{} sends {message}, but {why}", context.node);
+        self.fail(context, DURABLE_BEFORE_SEND, evidence);
     }
 
-    fn fail(&mut self, context: CheckContext, check: usize, evidence: String) {
+    fn fail(&mut self, context: CheckContext, check: usize, evidence: Evidence) {
         self.generic.check(check, Err(evidence));
         self.note_findings(context);
     }
@@ -241,7 +244,7 @@ impl Judge {
 
     /// Reports a panic in the code of the protocol or its family as a violation. `node` is the node of the current
     /// step, if any. This ends the run even if `no-panic` is disabled, because the run cannot continue.
-    pub fn on_panicked(&mut self, context: CheckContext, node: Option<NodeId>, evidence: String) {
+    pub fn on_panicked(&mut self, context: CheckContext, node: Option<NodeId>, evidence: Evidence) {
         let CheckContext { step, time, .. } = context;
         let invariant = GENERIC[NO_PANIC].name;
         let evidence = self.with_disk_losses(evidence);
@@ -257,7 +260,7 @@ impl Judge {
     /// Reports that a node keeps itself busy while no time passes. This ends the run even if `time-advances` is
     /// disabled, because the run cannot continue.
     #[cold]
-    pub fn stands_still(&mut self, context: CheckContext, evidence: String) {
+    pub fn stands_still(&mut self, context: CheckContext, evidence: Evidence) {
         self.violate(context, GENERIC[TIME_ADVANCES].name, evidence);
     }
 
@@ -285,16 +288,16 @@ impl Judge {
     }
 
     #[cold]
-    fn violate(&mut self, context: CheckContext, invariant: &'static str, evidence: String) {
+    fn violate(&mut self, context: CheckContext, invariant: &'static str, evidence: Evidence) {
         let CheckContext { step, time, node } = context;
         let evidence = self.with_disk_losses(evidence);
         self.violation.get_or_insert(Violation { invariant, evidence, step, time, node: Some(node) });
     }
 
     /// Adds the losses of disks to the evidence, because no protocol can know about them.
-    fn with_disk_losses(&self, evidence: String) -> String {
+    fn with_disk_losses(&self, evidence: Evidence) -> Evidence {
         match DiskLoss::sentence(&self.disk_losses) {
-            Some(losses) => format!("{evidence}; {losses}"),
+            Some(losses) => phrase!("{evidence}; {losses}"),
             None => evidence,
         }
     }
@@ -316,25 +319,33 @@ impl Judge {
     }
 }
 
+/// Returns the variant of a message in its debug text. Each variant that leaves too early is a kind of violation.
+pub fn kind_of_message(message: &str) -> String {
+    names_in(message).next().unwrap_or_default().to_owned()
+}
+
 /// Describes a reply to a request that no client has made.
 #[doc(hidden)]
-pub fn unrequested(node: NodeId, request: RequestId) -> String {
-    format!("{node} replies to {request}, but no client has made that request")
+pub fn unrequested(node: NodeId, request: RequestId) -> Evidence {
+    evidence!("unrequested", "{node} replies to {request}, but no client has made that request")
 }
 
 /// Describes a message whose required fact the node `by`, or else any node, has not emitted.
 #[doc(hidden)]
-pub fn never_happened(node: NodeId, message: &str, fact: &dyn Debug, by: Option<NodeId>) -> String {
-    let at = by.map_or_else(String::new, |node| format!(" at {node}"));
-    without_braces(&format!("{node} sends {message}, but {fact:?} never happened{at}"))
+pub fn never_happened(node: NodeId, message: &str, fact: &dyn Debug, by: Option<NodeId>) -> Evidence {
+    let at = by.map_or_else(Evidence::default, |node| phrase!(" at {node}"));
+    let message = without_braces(message);
+    let fact = without_braces(&format!("{fact:?}"));
+    evidence!(kind_of_message(&message), "{node} sends {message}, but {fact} never happened{at}")
 }
 
 /// Describes a message that requires a kind of fact for which the family does not track occurrences.
 #[cold]
 #[doc(hidden)]
-pub fn cannot_be_required(family: &Outline, node: NodeId, message: &str, fact: &dyn Debug) -> String {
+pub fn cannot_be_required(family: &Outline, node: NodeId, message: &str, fact: &dyn Debug) -> Evidence {
     let family = family.name;
-    format!(
+    evidence!(
+        "untracked",
         "{node} sends {message}, which presupposes {fact:?}, but the family `{family}` does not list that kind of fact \
          as presupposable, so that nobody can tell whether it happened"
     )
@@ -346,8 +357,9 @@ pub const SYNCS_PER_STEP_MAX: u32 = 1_000;
 
 /// Describes a node that exceeds [`SYNCS_PER_STEP_MAX`].
 #[doc(hidden)]
-pub fn endless_syncs(id: NodeId) -> String {
-    format!(
+pub fn endless_syncs(id: NodeId) -> Evidence {
+    evidence!(
+        "endless-syncs",
         "{id} writes lazily whenever it hears that a lazy write is durable: `on_synced` was called \
          {SYNCS_PER_STEP_MAX} times in one step, and wrote again each time"
     )
@@ -357,6 +369,11 @@ pub fn endless_syncs(id: NodeId) -> String {
 /// before the first step, or while the results are collected. Resumes a panic of splitbrain itself.
 #[doc(hidden)]
 pub fn outside_of_steps(family: &Outline, panic: Panic, step: u64, time: Nanos) -> Ending {
-    let evidence = format!("code of the protocol or of its family `{}` panicked: {}", family.name, panic.of_others());
+    let evidence = evidence!(
+        "outside-of-steps",
+        "code of the protocol or of its family `{}` panicked: {}",
+        family.name,
+        panic.of_others()
+    );
     Ending::Violated(Violation { invariant: GENERIC[NO_PANIC].name, evidence, step, time, node: None })
 }

@@ -4,6 +4,7 @@ mod transfers;
 
 use crate::observe::story::{Disruption, Story};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::family::{Leadership, UNKNOWN_TERM};
 use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
 use transfers::Transfer;
@@ -95,11 +96,11 @@ impl<T> Period<T> {
     /// Completes a sentence with the end of the period.
     fn lasting(&self, text: &str) -> Sentence {
         let end = match self.until {
-            Some(until) if until == self.from => String::new(),
-            Some(until) => format!(" until {until}"),
-            None => " until the run ends".to_owned(),
+            Some(until) if until == self.from => Evidence::default(),
+            Some(until) => phrase!(" until {until}"),
+            None => phrase!(" until the run ends"),
         };
-        Sentence::event(self.from, format!("{text}{end}"))
+        Sentence::event(self.from, phrase!("{text}{end}"))
     }
 }
 
@@ -250,7 +251,7 @@ fn tell_term(period: &Period<Term>, has_groups: bool) -> Sentence {
     let term = if number == UNKNOWN_TERM { String::new() } else { format!(" in term {number}") };
     let mut sentence = period.lasting(&format!("{leader} leads{group}{term}"));
     if let Some(replaced) = replaced {
-        sentence.text += &format!(", unaware that it is replaced at {replaced}");
+        sentence.text = phrase!("{}, unaware that it is replaced at {replaced}", sentence.text);
     }
     sentence
 }

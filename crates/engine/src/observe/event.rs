@@ -7,6 +7,7 @@ use serde::{Serialize, Serializer};
 use splitbrain_core::node::external::LogLine;
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::Leadership;
 use std::fmt::{self, Display};
 
@@ -235,7 +236,7 @@ pub enum TraceEvent {
         /// The name of the check.
         invariant: &'static str,
         /// The evidence.
-        evidence: String,
+        evidence: Evidence,
     },
     /// Complete step: the disk of a node that is down was replaced by an empty one.
     DiskEmptied,

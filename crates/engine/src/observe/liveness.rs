@@ -33,6 +33,7 @@ mod service;
 
 use crate::observe::checks::Violation;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::Invariant;
 
 /// The liveness checks during a run. They depend on time, so they do not apply to schedules.
@@ -318,7 +319,7 @@ impl LivenessMonitor {
     }
 
     #[cold]
-    fn find(&mut self, place: usize, evidence: String, moment: Circumstances) {
+    fn find(&mut self, place: usize, evidence: Evidence, moment: Circumstances) {
         let invariant = LIVENESS[place].name;
         let violation = Violation { invariant, evidence, step: moment.step, time: moment.now, node: None };
         self.found[place] = Some(violation);

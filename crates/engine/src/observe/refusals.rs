@@ -3,6 +3,7 @@
 //! A client cannot check this promise if it tries again: the next attempt explains the effect.
 
 use splitbrain_core::node::{ClientId, NodeId, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 /// The attempts of all clients at operations that can change something.
 #[derive(Default)]
@@ -28,9 +29,12 @@ pub(crate) struct Refusal {
 }
 
 impl Refusal {
-    pub fn evidence(self) -> String {
+    pub fn evidence(self) -> Evidence {
         let Refusal { request, by } = self;
-        format!("{request} has taken effect, but {by} has refused it, and no node has accepted another attempt")
+        evidence!(
+            "refused-but-executed",
+            "{request} has taken effect, but {by} has refused it, and no node has accepted another attempt"
+        )
     }
 }
 

@@ -9,6 +9,7 @@ use crate::overrides::Draw;
 use serde::Serialize;
 use splitbrain_core::node::{BugCount, Nanos, NodeId, serialised_as_text};
 use splitbrain_core::percentile;
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt;
 
@@ -16,9 +17,9 @@ use std::fmt;
 #[doc(hidden)]
 pub const BEYOND_BUDGET: &str = "disks damaged beyond the tolerated number";
 
-/// The beginning of the reason for a stall that no protocol could avoid.
+/// The kind of the reason for a stall that no protocol could avoid.
 #[doc(hidden)]
-pub const TOO_FEW: &str = "too few nodes";
+pub const TOO_FEW: &str = "too-few-nodes";
 
 /// The ending of a run, before the scenario's expectations are checked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -29,7 +30,7 @@ pub enum Ending {
     /// A check failed.
     Violated(Violation),
     /// The cluster did not settle in time. Contains the pending work and the state of each node.
-    Stalled(Vec<String>),
+    Stalled(Vec<Evidence>),
     /// The run was aborted before its end. Contains the reason.
     Undecided(String),
     /// A line of the schedule was impossible. Contains the line and the reason.

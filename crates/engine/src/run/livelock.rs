@@ -9,6 +9,7 @@ use crate::cluster::nodes::{Envelope, Nodes};
 use crate::observe::summary::Ending;
 use crate::run::{Event, TimedRun};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use std::fmt::Debug;
 
 /// The state at the last check.
@@ -59,7 +60,7 @@ impl TimedRun<'_> {
         let by_itself = busy.keys().all(|busy| matches!(busy, Busy::Timer(_) | Busy::Sync(_)));
         match busy.keys().next() {
             Some(Busy::Timer(node) | Busy::Sync(node)) if by_itself => {
-                let evidence = format!("{node} keeps itself busy: {says}: {}", words.join(", "));
+                let evidence = evidence!("busy", "{node} keeps itself busy: {says}: {}", words.join(", "));
                 self.world.cluster.judge.stands_still(self.world.cluster.context(*node), evidence);
                 self.world.ending_so_far()
             }

@@ -24,6 +24,7 @@ use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted::transport::ScriptedTransport;
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Choices, NodeId, external};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::pattern::Pattern;
 use std::fmt::Debug;
 
@@ -152,7 +153,7 @@ pub(in crate::run) struct ScriptedRun {
     /// The summary at the line `read-back`.
     before_read_back: Option<Summary>,
     /// The reason for the stall at the end of the schedule, if one was asked for.
-    waits_for: Option<String>,
+    waits_for: Option<Evidence>,
 }
 
 impl ScriptedRun {

@@ -17,6 +17,7 @@ use super::words::Words;
 use crate::observe::trace::{Line, Recording};
 use serde_json::{Value, json};
 use splitbrain_core::compact::Lookup;
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::story::Sentence;
 use std::fmt::Write as _;
 use std::io::{self, BufWriter, Write};
@@ -181,7 +182,7 @@ impl Event<'_> {
 
 fn story_of(recording: &Recording) -> Value {
     let placed = |Sentence { at, text, .. }| {
-        let at = at.map(|at| json!({ "time": at.time.0, "step": at.step, "words": at.to_string() }));
+        let at = at.map(|at| json!({ "time": at.time.0, "step": at.step, "words": phrase!("{at}") }));
         json!({ "at": at, "text": text })
     };
     recording.story.lines_within(STORY_LINES_MAX).into_iter().map(placed).collect()

@@ -8,6 +8,7 @@ use crate::observe::checks::Outgoing;
 use crate::observe::refusals::{Refusal, Refusals};
 use crate::observe::story::Story;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, SortedSet, Stream};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::{FamilySpec, Leadership, UNKNOWN_TERM, kind};
 use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, OpenChange, Oracle};
@@ -240,7 +241,7 @@ fn pass_on<F: FamilySpec>(id: NodeId, fact: &F::Fact, cluster: &mut Cluster, tra
 }
 
 impl<F: FamilySpec> AnyOracle for Checks<F> {
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         if self.is_retired { Ok(()) } else { self.oracle.is_quiescent(survivors) }
     }
 
@@ -269,7 +270,7 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
         self.oracle.backlog(survivors)
     }
 
-    fn unfinished(&self) -> Option<String> {
+    fn unfinished(&self) -> Option<Evidence> {
         self.oracle.unfinished()
     }
 

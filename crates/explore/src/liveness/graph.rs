@@ -12,6 +12,7 @@ use crate::states::{JUDGEMENT, LOCALS};
 use crate::successors::{Cause, Step, Visitor};
 use crate::table::Table;
 use splitbrain_core::node::Digest;
+use splitbrain_core::spec::evidence::Evidence;
 
 /// Where a fair step leads.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,7 +56,7 @@ impl Waits {
 }
 
 /// Returns what the running nodes of a state wait for.
-pub(super) fn waits_for(learner: &Learner, words: &[u32]) -> Option<String> {
+pub(super) fn waits_for(learner: &Learner, words: &[u32]) -> Option<Evidence> {
     let locals = &words[LOCALS..][..learner.search.nodes as usize];
     let up: Vec<bool> = locals.iter().map(|local| learner.memory.status(*local).is_up).collect();
     learner.search.model.waits_for(learner.judge.judgements.value(words[JUDGEMENT]), &up)

@@ -2,6 +2,7 @@
 
 use crate::atomic_commit::{Key, OPENING_BALANCE, Op, Step, Value};
 use splitbrain_core::node::SortedSet;
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 /// What every transaction so far has preserved. Drawn ones preserve everything, but a user can write others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -58,7 +59,7 @@ fn number(value: &Value) -> i64 {
 
 /// Checks that a transaction which only reads, and reads all accounts, finds all the money. `returned` contains what it
 /// read. Returns `None` for other transactions.
-pub(super) fn bank_total(accounts: u32, op: &Op, returned: &[Value]) -> Option<Result<(), String>> {
+pub(super) fn bank_total(accounts: u32, op: &Op, returned: &[Value]) -> Option<Result<(), Evidence>> {
     if accounts == 0 || op.steps.len() != accounts as usize || !op.steps.iter().all(|step| step.only_reads()) {
         return None;
     }
@@ -69,13 +70,16 @@ pub(super) fn bank_total(accounts: u32, op: &Op, returned: &[Value]) -> Option<R
     let (found, right) = (returned.iter().map(number).sum::<i64>(), OPENING_BALANCE * i64::from(accounts));
     Some(match found == right {
         true => Ok(()),
-        false => Err(format!("the balances of all {accounts} accounts add up to {found} instead of {right}")),
+        false => Err(evidence!(
+            "wrong-total",
+            "the balances of all {accounts} accounts add up to {found} instead of {right}"
+        )),
     })
 }
 
 /// Checks that a transaction which reads a whole ring, and nothing else, finds a single circle. `returned` contains the
 /// values that it read. Returns `None` for other transactions.
-pub(super) fn one_cycle(op: &Op, returned: &[Value]) -> Option<Result<(), String>> {
+pub(super) fn one_cycle(op: &Op, returned: &[Value]) -> Option<Result<(), Evidence>> {
     let place = |step: &Step| match step {
         Step::Read(Key::Ring { place, length }) => Some((*place, *length)),
         Step::Read(_) | Step::Append(..) | Step::Add(..) | Step::Relink(..) => None,
@@ -95,6 +99,6 @@ pub(super) fn one_cycle(op: &Op, returned: &[Value]) -> Option<Result<(), String
     }
     Some(match at == Some(0) && met == next.len() {
         true => Ok(()),
-        false => Err(format!("the links of the ring do not form a single circle: {next:?}")),
+        false => Err(evidence!("broken-ring", "the links of the ring do not form a single circle: {next:?}")),
     })
 }

@@ -4,6 +4,7 @@ use crate::atomic_commit::Part;
 use crate::atomic_commit::invariants::{Findings, place};
 use crate::replicated_log::{LogOracle, ReplicatedLog};
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::{Observed, Oracle};
 
@@ -38,7 +39,8 @@ fn check(part: Part, log: &mut LogOracle, seen: &Observed<ReplicatedLog>, result
     let violated = results.results.nested(ReplicatedLog::INVARIANTS, |results| log.observe(seen, results));
     let evidence = violated.map(|(place, evidence)| {
         let group = if let Part::Site(site) = part { site.to_string() } else { "the coordinator".to_owned() };
-        format!("the log of {group} violates {}: {evidence}", ReplicatedLog::INVARIANTS[place].name)
+        let check = ReplicatedLog::INVARIANTS[place].name;
+        evidence!(check, "the log of {group} violates {check}: {evidence}")
     });
     results.check(place::GROUP_LOGS, evidence.map_or(Ok(()), Err));
 }

@@ -1,5 +1,6 @@
 //! The invariants of the family, and their indexes.
 
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::{Invariant, invariant};
 use splitbrain_core::spec::oracle::CheckResults;
 
@@ -135,7 +136,7 @@ pub(super) struct Findings<'r> {
 impl Findings<'_> {
     /// Reports a check, unless the table lacks its invariant.
     #[inline(always)]
-    pub fn check(&mut self, place: usize, result: Result<(), String>) {
+    pub fn check(&mut self, place: usize, result: Result<(), Evidence>) {
         if place < self.count {
             self.results.check(self.first + place, result);
         }

@@ -3,6 +3,7 @@
 
 use crate::atomic_commit::{Decision, Key, Step, Txn, Value};
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use std::sync::Arc;
 
 /// A site: the values of its keys, and the parts of transactions that it has prepared but not finished.
@@ -17,7 +18,7 @@ impl Model {
     ///
     /// # Errors
     /// Returns a sentence that names the step that cannot be executed, and the reason.
-    pub fn reads(&self, steps: &[Step]) -> Result<Vec<Value>, String> {
+    pub fn reads(&self, steps: &[Step]) -> Result<Vec<Value>, Evidence> {
         if steps.iter().all(|step| step.only_reads()) {
             return Ok(steps.iter().map(|step| self.value(step.key())).collect());
         }
@@ -73,7 +74,7 @@ impl Model {
 pub(super) fn execute<'s>(
     values: &mut SortedMap<Key, Value>,
     steps: impl IntoIterator<Item = &'s Step>,
-) -> Result<Vec<Value>, String> {
+) -> Result<Vec<Value>, Evidence> {
     let mut reads = Vec::new();
     for step in steps {
         let value = values.get_mut(&step.key()).expect("a key that is touched is there");
@@ -84,7 +85,7 @@ pub(super) fn execute<'s>(
             (Step::Relink(_, expected, next), Value::Number(link)) if *link == i64::from(*expected) => {
                 *link = i64::from(*next);
             }
-            (step, value) => return Err(format!("`{step}` is impossible, because the value is {value}")),
+            (step, value) => return Err(phrase!("`{step}` is impossible, because the value is {value}")),
         }
     }
     Ok(reads)

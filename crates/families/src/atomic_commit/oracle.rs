@@ -10,6 +10,7 @@ use crate::atomic_commit::votes::Votes;
 use crate::atomic_commit::{AtomicCommit, CommitFact, Decision, IMPOSSIBLE, Op, Part, Reply, Site, Step, Txn, Value};
 use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_setting};
 use std::sync::Arc;
 
@@ -71,10 +72,10 @@ impl Oracle<AtomicCommit> for CommitOracle {
     }
 
     /// Checks that no surviving site is in doubt, and that each has executed all commits that concern it.
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         for (site, store) in self.stores.iter().filter(|(site, _)| self.serves(**site, survivors)) {
             if let Some(txn) = store.in_doubt().next() {
-                return Err(format!("{site} is in doubt about {txn}"));
+                return Err(phrase!("{site} is in doubt about {txn}"));
             }
         }
         for txn in &self.unfinished {
@@ -83,7 +84,7 @@ impl Oracle<AtomicCommit> for CommitOracle {
                 self.serves(*site, survivors) && progress.shares.get(site).is_none_or(|share| share.finished.is_none())
             };
             if let Some(site) = progress.first_site(self.sites, lags) {
-                return Err(format!("{site} has not executed the commit of {txn}"));
+                return Err(phrase!("{site} has not executed the commit of {txn}"));
             }
         }
         Ok(())
@@ -226,7 +227,8 @@ impl CommitOracle {
         let steps = op.part(site, self.sites);
         let is_possible = self.stores.entry(site).or_default().reads(&steps).is_ok();
         let is_justified = self.requests.refused(*request, is_possible, self.crashes);
-        let evidence = || format!("{site} refuses {txn} as impossible, but it can execute {steps:?}");
+        let evidence =
+            || evidence!("possible-refused", "{site} refuses {txn} as impossible, but it can execute {steps:?}");
         results.check(place::ABORT_NON_TRIVIALITY, ensure(is_justified, evidence));
     }
 
@@ -236,7 +238,12 @@ impl CommitOracle {
             // This comes from another node of the site, or from a site whose disk had lost the record. Only the latter
             // may have read something else.
             if self.members.get(&Part::Site(site)).is_some_and(|members| members.len() > 1) {
-                let evidence = || format!("the replicas of {site} have read both {first:?} and {reads:?} for {txn}");
+                let evidence = || {
+                    evidence!(
+                        "replicas-differ",
+                        "the replicas of {site} have read both {first:?} and {reads:?} for {txn}"
+                    )
+                };
                 results.check(place::READS_CURRENT, ensure(first == reads, evidence));
             }
             if share.finished.is_none() {
@@ -251,13 +258,15 @@ impl CommitOracle {
         }
         let store = self.stores.entry(site).or_default();
         let free = store.in_the_way(txn, steps).map_or(Ok(()), |(other, key)| {
-            Err(format!("{site} prepared {txn}, but {key} is locked by {other}, which is in doubt"))
+            Err(evidence!("wrong-prepare", "{site} prepared {txn}, but {key} is locked by {other}, which is in doubt"))
         });
         results.check(place::IN_DOUBT_HOLDS_LOCKS, free);
         let current = match store.reads(steps) {
             Ok(expected) if expected == reads => Ok(()),
-            Ok(expected) => Err(format!("{site} prepared {txn} and read {reads:?} instead of {expected:?}")),
-            Err(why) => Err(format!("{site} prepared {txn}, but {why}")),
+            Ok(expected) => {
+                Err(evidence!("wrong-prepare", "{site} prepared {txn} and read {reads:?} instead of {expected:?}"))
+            }
+            Err(why) => Err(evidence!("wrong-prepare", "{site} prepared {txn}, but {why}")),
         };
         results.check(place::READS_CURRENT, current);
         store.prepare(txn, kept);
@@ -276,7 +285,10 @@ impl CommitOracle {
             return;
         }
         let reversed = progress.decided.map_or(Ok(()), |before| {
-            Err(format!("the coordinator decided to {decision} {txn}, after it had decided to {before} it"))
+            Err(evidence!(
+                "decision-changed",
+                "the coordinator decided to {decision} {txn}, after it had decided to {before} it"
+            ))
         });
         let agrees = progress.agrees(txn, None, decision);
         progress.decided = Some(decision);
@@ -299,7 +311,8 @@ impl CommitOracle {
             return;
         }
         let reversed = before.map_or(Ok(()), |before| {
-            Err(format!(
+            Err(evidence!(
+                "execution-changed",
                 "{site} executed the decision to {decision} {txn}, after it had executed the decision to {before} it"
             ))
         });
@@ -333,13 +346,14 @@ impl CommitOracle {
     }
 
     /// `first` is the first transaction that has committed for the request.
-    fn once(&self, txn: Txn, first: Txn, request: RequestId) -> Result<(), String> {
+    fn once(&self, txn: Txn, first: Txn, request: RequestId) -> Result<(), Evidence> {
         if self.told_aborted.contains(&request) {
-            return Err(format!(
+            return Err(evidence!(
+                "commit-after-abort",
                 "{txn} commits for {request}, but the client was told that the request was aborted for good"
             ));
         }
-        ensure(first == txn, || format!("both {first} and {txn} commit for {request}"))
+        ensure(first == txn, || evidence!("two-commits", "both {first} and {txn} commit for {request}"))
     }
 
     fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut Findings) {
@@ -349,25 +363,30 @@ impl CommitOracle {
                 self.told_aborted.insert(request);
                 self.requests.may_give_up(node, request)
             }
-            (Reply::Aborted, Some(txn)) => {
-                Err(format!("{node} answered {request} with `aborted`, but {txn} has committed for it"))
-            }
-            (Reply::Committed(_), None) => {
-                Err(format!("{node} answered {request} with `committed`, but no transaction has committed for it"))
-            }
+            (Reply::Aborted, Some(txn)) => Err(evidence!(
+                "wrong-outcome",
+                "{node} answered {request} with `aborted`, but {txn} has committed for it"
+            )),
+            (Reply::Committed(_), None) => Err(evidence!(
+                "wrong-outcome",
+                "{node} answered {request} with `committed`, but no transaction has committed for it"
+            )),
             (Reply::Committed(returned), Some(txn)) => {
                 let read = self.transactions[&txn].reads(self.sites);
                 if *returned == read {
                     Ok(())
                 } else {
-                    Err(format!("{node} answered {request} with the reads {returned:?}, but {txn} has read {read:?}"))
+                    Err(evidence!(
+                        "wrong-reads",
+                        "{node} answered {request} with the reads {returned:?}, but {txn} has read {read:?}"
+                    ))
                 }
             }
         };
         results.check(place::FAITHFUL_REPLY, faithful);
         let begun = committed.and_then(|txn| self.transactions[&txn].begun.as_ref());
         if let (Reply::Committed(returned), Some((_, op))) = (reply, begun) {
-            let to_client = |why: String| format!("{node} answered {request}, but {why}");
+            let to_client = |why: Evidence| evidence!("failed-audit", "{node} answered {request}, but {why}");
             if let Some(total) = bank_total(self.accounts, op, returned).filter(|_| self.preserved.total) {
                 results.check(place::BANK_TOTAL, total.map_err(to_client));
             }

@@ -3,6 +3,7 @@
 use crate::atomic_commit::invariants::{Findings, place};
 use crate::atomic_commit::{Decision, Op, Site, Step, Txn, Value};
 use splitbrain_core::node::{RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use std::sync::Arc;
 
 /// The state of a transaction at one site.
@@ -54,11 +55,14 @@ impl Progress {
 
     /// Checks that a decision agrees with all earlier ones. `site` is the site that decides now, or `None` for the
     /// coordinator.
-    pub fn agrees(&self, txn: Txn, site: Option<Site>, decision: Decision) -> Result<(), String> {
+    pub fn agrees(&self, txn: Txn, site: Option<Site>, decision: Decision) -> Result<(), Evidence> {
         let who = || site.map_or_else(|| "the coordinator".to_owned(), |site| site.to_string());
         if let Some(before) = self.decided.filter(|before| site.is_some() && *before != decision) {
             let who = who();
-            return Err(format!("{who} decided to {decision} {txn}, but the coordinator had decided to {before} it"));
+            return Err(evidence!(
+                "decisions-differ",
+                "{who} decided to {decision} {txn}, but the coordinator had decided to {before} it"
+            ));
         }
         let differs = |(other, share): &(&Site, &Share)| {
             Some(**other) != site && share.finished.is_some_and(|before| before != decision)
@@ -66,16 +70,19 @@ impl Progress {
         match self.shares.iter().find(differs) {
             Some((other, share)) => {
                 let (who, before) = (who(), share.finished.expect("a decision that differs"));
-                Err(format!("{who} decided to {decision} {txn}, but {other} has executed the decision to {before} it"))
+                Err(evidence!(
+                    "decisions-differ",
+                    "{who} decided to {decision} {txn}, but {other} has executed the decision to {before} it"
+                ))
             }
             None => Ok(()),
         }
     }
 
     /// Checks that every site has prepared its part, so the transaction may commit.
-    fn may_commit(&mut self, txn: Txn, sites: u32) -> Result<(), String> {
+    fn may_commit(&mut self, txn: Txn, sites: u32) -> Result<(), Evidence> {
         let Some((_, op)) = &self.begun else {
-            return Err(format!("{txn} commits, but no coordinator has started it"));
+            return Err(evidence!("unjustified-commit", "{txn} commits, but no coordinator has started it"));
         };
         if self.is_ready {
             return Ok(());
@@ -89,33 +96,39 @@ impl Progress {
             return Ok(());
         };
         Err(match prepared(&site) {
-            None => format!("{txn} commits, but {site} has not prepared its part"),
-            Some((steps, _)) => format!("{txn} commits, but {site} has prepared {steps:?} instead of its part"),
+            None => evidence!("unjustified-commit", "{txn} commits, but {site} has not prepared its part"),
+            Some((steps, _)) => {
+                evidence!("unjustified-commit", "{txn} commits, but {site} has prepared {steps:?} instead of its part")
+            }
         })
     }
 
     /// Checks that there is a reason to abort. `crashes` is the number of crashes in the run so far.
-    fn may_abort(&self, txn: Txn, crashes: u64) -> Result<(), String> {
+    fn may_abort(&self, txn: Txn, crashes: u64) -> Result<(), Evidence> {
         let failure = self.begun.is_some() && crashes > self.crashes_before;
         if self.excused || failure {
             Ok(())
         } else {
-            Err(format!("{txn} aborts without a cause: no node has voted no, crashed or reported a timeout"))
+            Err(evidence!(
+                "unjustified-abort",
+                "{txn} aborts without a cause: no node has voted no, crashed or reported a timeout"
+            ))
         }
     }
 
     /// Checks that every site that is up knows that all have prepared. Returns `None` in protocols without a third
     /// phase.
-    fn all_know(&self, txn: Txn, sites: u32) -> Option<Result<(), String>> {
+    fn all_know(&self, txn: Txn, sites: u32) -> Option<Result<(), Evidence>> {
         self.shares.values().any(|share| share.precommitted).then(|| {
             let uncertain = |site: &Site| {
                 let share = self.shares.get(site);
                 share.is_some_and(|share| !share.failed && !share.precommitted && share.finished.is_none())
             };
             match self.first_site(sites, uncertain) {
-                Some(site) => {
-                    Err(format!("{txn} commits, but {site} is up and does not know yet that all sites have prepared"))
-                }
+                Some(site) => Err(evidence!(
+                    "early-commit",
+                    "{txn} commits, but {site} is up and does not know yet that all sites have prepared"
+                )),
                 None => Ok(()),
             }
         })
@@ -147,13 +160,14 @@ impl Progress {
     }
 
     /// Checks that every site has executed the commit, so the coordinator may forget the transaction.
-    pub fn may_forget(&self, txn: Txn, sites: u32) -> Result<(), String> {
+    pub fn may_forget(&self, txn: Txn, sites: u32) -> Result<(), Evidence> {
         let unfinished =
             |site: &Site| self.shares.get(site).is_none_or(|share| share.finished != Some(Decision::Commit));
         match self.first_site(sites, unfinished) {
-            Some(site) if self.is_committed() => {
-                Err(format!("the coordinator forgets {txn}, but {site} has not executed the commit"))
-            }
+            Some(site) if self.is_committed() => Err(evidence!(
+                "forgotten-early",
+                "the coordinator forgets {txn}, but {site} has not executed the commit"
+            )),
             Some(_) | None => Ok(()),
         }
     }

@@ -13,6 +13,7 @@ use splitbrain_consistency::history::{End, History, Operation, Value as Recorded
 use splitbrain_consistency::linearizable::model::{Object, Span, Traits};
 use splitbrain_consistency::linearizable::search::{Found, Preference, Search};
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::history_check::Failure;
 use std::collections::BTreeMap;
 
@@ -88,8 +89,9 @@ impl RecordedTransactions {
             let cycle = one_cycle(op, returned).filter(|_| preserved.circle);
             for result in [total, cycle].into_iter().flatten() {
                 let (from, to) = *lines;
-                let returned = |why: String| format!("in the transaction on lines {from} and {to}, {why}");
-                result.map_err(|why| Failure::Violated(returned(why), to as usize))?;
+                let returned =
+                    |why: Evidence| evidence!("failed-audit", "in the transaction on lines {from} and {to}, {why}");
+                result.map_err(|why| Failure::Refuted(returned(why), to as usize))?;
             }
         }
         Ok(())
@@ -127,12 +129,13 @@ impl RecordedTransactions {
         let (_, last) = returns[first.min(returns.len() - 1)];
         let (from, to) = last.lines;
         let returned = last.returned.as_deref().unwrap_or_default();
-        let evidence = format!(
+        let evidence = evidence!(
+            "no-order",
             "no order of the transactions up to line {to} agrees with what they read; the last one, on lines {from} \
              and {to}, is `{}`, which read {returned:?}",
             last.op
         );
-        Failure::Violated(evidence, to as usize)
+        Failure::Refuted(evidence, to as usize)
     }
 }
 

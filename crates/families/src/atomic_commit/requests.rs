@@ -3,6 +3,7 @@
 use crate::atomic_commit::{Op, Txn};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::ensure;
 
 /// A request that has arrived at a node.
@@ -33,11 +34,13 @@ impl Requests {
     }
 
     /// Checks that a client has asked for a transaction with these steps.
-    pub fn began(&self, txn: Txn, request: RequestId, op: &Op) -> Result<(), String> {
+    pub fn began(&self, txn: Txn, request: RequestId, op: &Op) -> Result<(), Evidence> {
         let Some(asked) = self.asked.get(&request) else {
-            return Err(format!("{txn} begins for {request}, but no client has made this request"));
+            return Err(evidence!("unrequested", "{txn} begins for {request}, but no client has made this request"));
         };
-        ensure(asked.op == *op, || format!("{txn} consists of `{op}`, but {request} has asked for `{}`", asked.op))
+        ensure(asked.op == *op, || {
+            evidence!("other-operation", "{txn} consists of `{op}`, but {request} has asked for `{}`", asked.op)
+        })
     }
 
     /// Records that a site calls its part impossible, and returns whether it may. `is_possible` comes from the model.
@@ -52,10 +55,13 @@ impl Requests {
     }
 
     /// Checks that a client may be told that its request has aborted for good.
-    pub fn may_give_up(&self, node: NodeId, request: RequestId) -> Result<(), String> {
+    pub fn may_give_up(&self, node: NodeId, request: RequestId) -> Result<(), Evidence> {
         let is_impossible = self.asked.get(&request).is_some_and(|asked| asked.is_impossible);
         ensure(is_impossible || !self.retries_conflicts || self.are_ambiguous, || {
-            format!("{node} answered {request} with `aborted`, but no site has found its part impossible")
+            evidence!(
+                "unjustified-give-up",
+                "{node} answered {request} with `aborted`, but no site has found its part impossible"
+            )
         })
     }
 }

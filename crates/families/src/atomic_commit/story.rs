@@ -2,6 +2,7 @@
 
 use super::{AtomicCommit, CommitFact, Decision, Site, Txn};
 use splitbrain_core::node::{SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, grouped, some_of};
 
@@ -35,13 +36,13 @@ impl Transaction {
         let ends: Option<Vec<End>> = self.blocked.values().copied().collect();
         let end = match ends {
             Some(ends) => match ends.into_iter().max_by_key(|end| end.at)? {
-                End { at, decision: Decision::Commit } => format!("until it commits at {at}"),
-                End { at, decision: Decision::Abort } => format!("until it aborts at {at}"),
+                End { at, decision: Decision::Commit } => phrase!("until it commits at {at}"),
+                End { at, decision: Decision::Abort } => phrase!("until it aborts at {at}"),
             },
-            None => "until the run ends".to_owned(),
+            None => phrase!("until the run ends"),
         };
         let (sites, verb) = (some_of(self.blocked.keys()), by_number(self.blocked.len(), "is", "are"));
-        Some(Sentence::event(self.first_prepared?, format!("{sites} {verb} blocked, in doubt about {txn}, {end}")))
+        Some(Sentence::event(self.first_prepared?, phrase!("{sites} {verb} blocked, in doubt about {txn}, {end}")))
     }
 }
 

@@ -10,6 +10,7 @@ use splitbrain_consistency::transactions::{
 };
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
@@ -59,7 +60,7 @@ pub fn strict_serializable(history: &[Transacted]) -> OfTransactions {
             let ends = |one: &u32| transactions.end_of(*one).map_or(0, |end| end as usize);
             let last = finding.transactions.iter().map(ends).max().unwrap_or(0);
             let sentences = finding.sentences.join("; ");
-            Err(Failure::Violated(format!("{}: {sentences}", finding.anomaly), last))
+            Err(Failure::Refuted(evidence!(finding.anomaly.to_string(), "{}: {sentences}", finding.anomaly), last))
         }
     };
     OfTransactions { verdict, transactions: count }
@@ -168,7 +169,7 @@ mod tests {
             (2, all, read(&[&[2], &[1]])),
         ]);
         let judged = strict_serializable(&skew);
-        assert!(matches!(&judged.verdict, Err(Failure::Violated(why, 3)) if why.starts_with("G2-item")), "{judged:?}");
+        assert!(matches!(&judged.verdict, Err(Failure::Refuted(why, 3)) if why.starts_with("G2-item")), "{judged:?}");
         let stale = history(&[
             (0, "append k1 1", Stage::Invoke),
             (0, "append k1 1", read(&[])),
@@ -177,7 +178,7 @@ mod tests {
             (2, "read k1", Stage::Invoke),
             (2, "read k1", read(&[&[1]])),
         ]);
-        assert!(matches!(strict_serializable(&stale).verdict, Err(Failure::Violated(..))));
+        assert!(matches!(strict_serializable(&stale).verdict, Err(Failure::Refuted(..))));
     }
 
     #[test]

@@ -7,6 +7,7 @@ use crate::atomic_commit::invariants::{Findings, place};
 use crate::atomic_commit::{Decision, Site, Txn};
 use crate::consensus::{Ballot, Progress, Rules, Value, Vote};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 /// The promises and votes of all acceptors.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -25,8 +26,8 @@ fn value(vote: Decision) -> Value {
 }
 
 /// Adds the site and the transaction to the evidence.
-fn of(site: Site, txn: Txn, why: &str) -> String {
-    format!("{site}'s vote on {txn} (1: prepared, 0: aborted): {why}")
+fn of(site: Site, txn: Txn, why: &Evidence) -> Evidence {
+    evidence!("wrong-vote", "{site}'s vote on {txn} (1: prepared, 0: aborted): {why}")
 }
 
 impl Votes {
@@ -61,7 +62,7 @@ impl Votes {
         let grows = if *before < ballot {
             Ok(())
         } else {
-            Err(format!("{node} promised {ballot} for {txn}, but it had promised {before}"))
+            Err(evidence!("broken-promise", "{node} promised {ballot} for {txn}, but it had promised {before}"))
         };
         results.check(place::BALLOT_FENCE, grows);
         *before = (*before).max(ballot);
@@ -80,14 +81,14 @@ impl Votes {
             let durable = if prepared {
                 Ok(())
             } else {
-                Err(format!("{node} accepted that {site} has prepared {txn}, but it has not"))
+                Err(evidence!("false-vote", "{node} accepted that {site} has prepared {txn}, but it has not"))
             };
             results.check(place::VOTE_DURABLE, durable);
         }
         let rules = Rules::majorities(self.nodes, &self.acceptors);
         let vote = Vote { ballot, value: value(decision) };
         let instance = self.instance(site, txn);
-        let explained = |result: Result<(), String>| result.map_err(|why| of(site, txn, &why));
+        let explained = |result: Result<(), Evidence>| result.map_err(|why| of(site, txn, &why));
         results.check(place::BALLOT_FENCE, explained(instance.keeps_promise(node, vote)));
         if let Some(before) = instance.voted_before(node, vote) {
             results.check(place::VOTES_SAFE, explained(before));

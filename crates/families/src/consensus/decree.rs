@@ -3,6 +3,7 @@
 use crate::consensus::oracle::Rules;
 use crate::consensus::{Ballot, Value, Vote};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use std::cmp::Reverse;
 /// The promises and votes of an acceptor. They stay here even if the acceptor forgets them, because other nodes rely on
 /// them.
@@ -52,15 +53,15 @@ impl Progress {
     }
 
     /// Checks that a client has proposed the value. Nothing else may be issued or learned.
-    pub fn valid(&self, node: NodeId, value: Value) -> Result<(), String> {
+    pub fn valid(&self, node: NodeId, value: Value) -> Result<(), Evidence> {
         if self.proposed.contains(&value) {
             return Ok(());
         }
-        Err(format!("{node} uses the value {value}, but no client has proposed it"))
+        Err(evidence!("unproposed-value", "{node} uses the value {value}, but no client has proposed it"))
     }
 
     /// Checks that an acceptor's promise is higher than its earlier ones.
-    pub fn promised(&mut self, node: NodeId, ballot: Ballot) -> Result<(), String> {
+    pub fn promised(&mut self, node: NodeId, ballot: Ballot) -> Result<(), Evidence> {
         let acceptor = &mut self.acceptors[node.index()];
         let before = acceptor.promised;
         acceptor.promised = before.max(ballot);
@@ -68,22 +69,26 @@ impl Progress {
             return Ok(());
         }
         if ballot == before {
-            return Err(format!("{node} promised {ballot} a second time, but a new promise must be higher"));
+            return Err(evidence!(
+                "repeated-promise",
+                "{node} promised {ballot} a second time, but a new promise must be higher"
+            ));
         }
-        Err(format!("{node} promised {ballot}, but had promised {before}"))
+        Err(evidence!("lower-promise", "{node} promised {ballot}, but had promised {before}"))
     }
 
     /// Checks that an acceptor does not vote below its promise. Its promise must also include the ballot of the vote.
-    pub fn keeps_promise(&self, node: NodeId, vote: Vote) -> Result<(), String> {
+    pub fn keeps_promise(&self, node: NodeId, vote: Vote) -> Result<(), Evidence> {
         let promised = self.acceptors[node.index()].promised;
         if vote.ballot == promised {
             return Ok(());
         }
         let ballot = vote.ballot;
         Err(if ballot < promised {
-            format!("{node} voted in {ballot}, but had promised {promised}")
+            evidence!("broken-promise", "{node} voted in {ballot}, but had promised {promised}")
         } else {
-            format!(
+            evidence!(
+                "broken-promise",
                 "{node} voted in {ballot}, but its promise is still {promised}, so it could vote in a lower ballot \
                  later"
             )
@@ -91,16 +96,20 @@ impl Progress {
     }
 
     /// Checks that all votes in a ballot are for the same value.
-    pub fn one_value(&mut self, node: NodeId, Vote { ballot, value }: Vote) -> Result<(), String> {
+    pub fn one_value(&mut self, node: NodeId, Vote { ballot, value }: Vote) -> Result<(), Evidence> {
         let known = *self.ballots.entry(ballot).or_insert(value);
-        if known == value { Ok(()) } else { Err(format!("the value of {ballot} is {known}, but {node} uses {value}")) }
+        if known == value {
+            Ok(())
+        } else {
+            Err(evidence!("two-values", "the value of {ballot} is {known}, but {node} uses {value}"))
+        }
     }
 
     /// Returns `None` if the acceptor has not voted in this ballot yet. Otherwise, checks that it votes for the same
     /// value.
-    pub fn voted_before(&self, node: NodeId, Vote { ballot, value }: Vote) -> Option<Result<(), String>> {
+    pub fn voted_before(&self, node: NodeId, Vote { ballot, value }: Vote) -> Option<Result<(), Evidence>> {
         let before = self.acceptors[node.index()].vote_in(ballot)?;
-        let twice = || format!("{node} voted for two values in {ballot}: {before} and {value}");
+        let twice = || evidence!("two-votes", "{node} voted for two values in {ballot}: {before} and {value}");
         Some(if before == value { Ok(()) } else { Err(twice()) })
     }
 
@@ -118,7 +127,7 @@ impl Progress {
     /// Only the last vote of an acceptor below b matters, and it can no longer change after the promise. It is
     /// therefore enough to try the ballot of each such vote for v as c. The largest possible Q consists of all
     /// acceptors whose last vote is not later than c.
-    pub fn safe_at(&self, node: NodeId, Vote { ballot, value }: Vote, rules: &Rules) -> Result<(), String> {
+    pub fn safe_at(&self, node: NodeId, Vote { ballot, value }: Vote, rules: &Rules) -> Result<(), Evidence> {
         let promised = self
             .acceptors
             .iter()
@@ -141,17 +150,17 @@ impl Progress {
         let reports = promisers.filter_map(|(promiser, acceptor)| Some((promiser, acceptor.last_vote_below(ballot)?)));
         let why = match reports.min_by_key(|(_, vote)| Reverse(vote.ballot)).filter(|_| have >= need) {
             Some((promiser, Vote { ballot: earlier, value: reported })) => {
-                format!(
+                phrase!(
                     "had to propose {reported}, because {promiser} voted for {reported} in {earlier} before its promise"
                 )
             }
-            None => format!("has {have} of the {need} promises that it needs"),
+            None => phrase!("has {have} of the {need} promises that it needs"),
         };
-        Err(format!("{node} voted for {value} in {ballot}, but {ballot} {why}"))
+        Err(evidence!("unsafe-vote", "{node} voted for {value} in {ballot}, but {ballot} {why}"))
     }
 
     /// Records a vote, and checks that at most one value is chosen.
-    pub fn voted(&mut self, node: NodeId, vote: Vote, rules: &Rules) -> Result<(), String> {
+    pub fn voted(&mut self, node: NodeId, vote: Vote, rules: &Rules) -> Result<(), Evidence> {
         let acceptor = &mut self.acceptors[node.index()];
         acceptor.promised = acceptor.promised.max(vote.ballot);
         let place = acceptor.votes.partition_point(|other| other.ballot < vote.ballot);
@@ -166,7 +175,13 @@ impl Progress {
         self.chosen.push(vote.value);
         match self.chosen.as_slice() {
             [_] => Ok(()),
-            chosen => Err(format!("{} is chosen in {}, but {} was already chosen", vote.value, vote.ballot, chosen[0])),
+            chosen => Err(evidence!(
+                "two-chosen",
+                "{} is chosen in {}, but {} was already chosen",
+                vote.value,
+                vote.ballot,
+                chosen[0]
+            )),
         }
     }
 
@@ -185,7 +200,7 @@ impl Progress {
     }
 
     /// Checks that a learned value is chosen.
-    pub fn is_chosen(&self, node: NodeId, value: Value, rules: &Rules) -> Result<(), String> {
+    pub fn is_chosen(&self, node: NodeId, value: Value, rules: &Rules) -> Result<(), Evidence> {
         if self.chosen.contains(&value) {
             return Ok(());
         }
@@ -193,22 +208,29 @@ impl Progress {
             |ballot: Ballot| self.acceptors.iter().filter(|acceptor| acceptor.vote_in(ballot) == Some(value)).count();
         let most = self.ballots.keys().map(|ballot| most(*ballot)).max().unwrap_or(0);
         let need = rules.phase2;
-        Err(format!(
+        Err(evidence!(
+            "wrong-lesson",
             "{node} learned {value}, which is not chosen: it has {most} of the {need} votes that it needs in one ballot"
         ))
     }
 
     /// Checks that all nodes learn the same value.
-    pub fn agrees(&mut self, node: NodeId, value: Value) -> Result<(), String> {
+    pub fn agrees(&mut self, node: NodeId, value: Value) -> Result<(), Evidence> {
         let (first, learnt) = *self.first.get_or_insert((node, value));
-        if learnt == value { Ok(()) } else { Err(format!("{first} learned {learnt}, but {node} learned {value}")) }
+        if learnt == value {
+            Ok(())
+        } else {
+            Err(evidence!("wrong-lesson", "{first} learned {learnt}, but {node} learned {value}"))
+        }
     }
 
     /// Checks that a node learns only once.
-    pub fn learnt(&mut self, node: NodeId, value: Value) -> Result<(), String> {
+    pub fn learnt(&mut self, node: NodeId, value: Value) -> Result<(), Evidence> {
         match self.learnt[node.index()].replace(value) {
             None => Ok(()),
-            Some(before) => Err(format!("{node} learned {value}, but it had already learned {before}")),
+            Some(before) => {
+                Err(evidence!("wrong-lesson", "{node} learned {value}, but it had already learned {before}"))
+            }
         }
     }
 

@@ -5,6 +5,7 @@ use crate::consensus::facts::place;
 use crate::consensus::{Consensus, ConsensusFact, Decided, Decree, Op, Vote};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 /// The roles of the nodes and the sizes of the quorums.
 ///
@@ -96,13 +97,13 @@ impl Oracle<Consensus> for ConsensusOracle {
     ///
     /// A decree that only other nodes have learned does not count. It may have to be proposed again before anyone
     /// learns it, and no client asks for it.
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         let within = || NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
         for (decree, progress) in &self.decrees {
             let Some(knows) = within().find(|node| progress.known_to(*node).is_some()) else { continue };
             let lags = |node: &NodeId| self.rules.learners[node.index()] && progress.known_to(*node).is_none();
             if let Some(node) = within().find(lags) {
-                return Err(format!("{node} has not learned {decree}, but {knows} has"));
+                return Err(phrase!("{node} has not learned {decree}, but {knows} has"));
             }
         }
         Ok(())
@@ -194,14 +195,18 @@ impl ConsensusOracle {
     }
 
     /// Checks that a reply contains the value that the node has learned, for the decree of the request.
-    fn answered(&self, node: NodeId, request: RequestId, answer: Decided) -> Result<(), String> {
+    fn answered(&self, node: NodeId, request: RequestId, answer: Decided) -> Result<(), Evidence> {
         let Decided { decree, value } = answer;
         match self.asked.get(&request).map(|op| op.decree()) {
             Some(asked) if asked != decree => {
-                return Err(format!("{node} answered {request} with `{answer}`, but the request was about {asked}"));
+                return Err(evidence!(
+                    "wrong-reply",
+                    "{node} answered {request} with `{answer}`, but the request was about {asked}"
+                ));
             }
             None => {
-                return Err(format!(
+                return Err(evidence!(
+                    "wrong-reply",
                     "{node} answered {request} with `{answer}`, but no node has received that request"
                 ));
             }
@@ -209,8 +214,13 @@ impl ConsensusOracle {
         }
         match self.decrees.get(&decree).and_then(|progress| progress.known_to(node)) {
             Some(learnt) if learnt == value => Ok(()),
-            Some(learnt) => Err(format!("{node} answered {request} with `{answer}`, but it has learned {learnt}")),
-            None => Err(format!("{node} answered {request} with `{answer}`, but it has not learned {decree}")),
+            Some(learnt) => {
+                Err(evidence!("wrong-reply", "{node} answered {request} with `{answer}`, but it has learned {learnt}"))
+            }
+            None => Err(evidence!(
+                "wrong-reply",
+                "{node} answered {request} with `{answer}`, but it has not learned {decree}"
+            )),
         }
     }
 }

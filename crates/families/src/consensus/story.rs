@@ -2,6 +2,7 @@
 
 use super::{Ballot, Consensus, ConsensusFact, Decree, Value};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, grouped, some_of};
@@ -52,14 +53,14 @@ impl Contest {
 
     fn sentence(&self, decree: Decree) -> Sentence {
         let result = match &self.choice {
-            Some(Choice { at, ballot, value }) => format!("ballot {ballot} chooses the value {value} at {at}"),
-            None => "no value is chosen".to_owned(),
+            Some(Choice { at, ballot, value }) => phrase!("ballot {ballot} chooses the value {value} at {at}"),
+            None => phrase!("no value is chosen"),
         };
         let verb = by_number(self.proposers.len(), "proposes", "compete");
         let ballots = format!("{} {}", self.ballots, by_number(self.ballots, "ballot", "ballots"));
         Sentence::event(
             self.began,
-            format!("{} {verb} for decree {decree} in {ballots}; {result}", some_of(&self.proposers)),
+            phrase!("{} {verb} for decree {decree} in {ballots}; {result}", some_of(&self.proposers)),
         )
     }
 }

@@ -7,6 +7,7 @@ use crate::replicated_log::reads::Reads;
 use crate::replicated_log::{Command, Configuration, Index};
 use crate::store::{Model, Op, Reply};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 /// The reference model with the committed log applied to it, and the states that replicas have reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Applied {
@@ -80,9 +81,12 @@ impl Applied {
 
     /// Checks that all replicas which applied the log up to `index` have the same state, and that such an entry exists.
     #[inline]
-    pub fn equal_state(&mut self, node: NodeId, index: Index, state: u64, logs: &Logs) -> Result<(), String> {
+    pub fn equal_state(&mut self, node: NodeId, index: Index, state: u64, logs: &Logs) -> Result<(), Evidence> {
         if index > logs.furthest() {
-            return Err(format!("{node} applied the log up to {index}, but no log has ever had an entry there"));
+            return Err(evidence!(
+                "beyond-log",
+                "{node} applied the log up to {index}, but no log has ever had an entry there"
+            ));
         }
         let place = index.0 as usize;
         while self.states.len() <= place {
@@ -93,9 +97,15 @@ impl Applied {
             return Ok(());
         }
         if first == node {
-            return Err(format!("{node} has applied the log up to {index} twice, but its two states differ"));
+            return Err(evidence!(
+                "state-changed",
+                "{node} has applied the log up to {index} twice, but its two states differ"
+            ));
         }
-        Err(format!("{first} and {node} have both applied the log up to {index}, but their states differ"))
+        Err(evidence!(
+            "states-differ",
+            "{first} and {node} have both applied the log up to {index}, but their states differ"
+        ))
     }
 
     /// Returns the last committed configuration, or `None` if all nodes are members.
@@ -129,7 +139,7 @@ impl Applied {
         reply: &Reply,
         committed: &Committed,
         logs: &Logs,
-    ) -> Result<(), String> {
+    ) -> Result<(), Evidence> {
         match (self.replied(request), reply) {
             (Some(replied), _) if replied.reply == *reply => {
                 self.reads.settled(replied.index);
@@ -137,15 +147,19 @@ impl Applied {
             }
             (Some(replied), _) => {
                 let expected = &replied.reply;
-                Err(format!("{node} answered {request} with `{reply}`, but the committed log gives `{expected}`"))
+                Err(evidence!(
+                    "wrong-reply",
+                    "{node} answered {request} with `{reply}`, but the committed log gives `{expected}`"
+                ))
             }
             (None, Reply::Value(value)) => {
                 let log = |index: Index| committed.term_at(index).and_then(|term| logs.command(index, term));
                 self.reads.answered(node, request, value, self.executed, log)
             }
-            (None, Reply::Written | Reply::Swapped(_)) => {
-                Err(format!("{node} answered {request} with `{reply}`, but the request is not in the committed log"))
-            }
+            (None, Reply::Written | Reply::Swapped(_)) => Err(evidence!(
+                "wrong-reply",
+                "{node} answered {request} with `{reply}`, but the request is not in the committed log"
+            )),
         }
     }
 }

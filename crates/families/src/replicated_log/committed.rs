@@ -3,6 +3,7 @@
 use crate::replicated_log::logs::Logs;
 use crate::replicated_log::{Configuration, Index, NodeSet, Term};
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 
 /// A committed entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -100,7 +101,7 @@ impl Committed {
     }
 
     /// Checks that a node's commit index does not decrease between restarts.
-    pub fn advanced(&mut self, claim: Claim) -> Result<(), String> {
+    pub fn advanced(&mut self, claim: Claim) -> Result<(), Evidence> {
         let reached = &mut self.nodes[claim.node.index()];
         let before = reached.now;
         reached.now = claim.index;
@@ -108,30 +109,34 @@ impl Committed {
         if claim.index >= before {
             return Ok(());
         }
-        Err(format!("{} decreased its commit index from {before} to {}", claim.node, claim.index))
+        Err(evidence!("commit-decreased", "{} decreased its commit index from {before} to {}", claim.node, claim.index))
     }
 
     /// Checks that a node's commit index refers to an entry of its own log.
     ///
     /// A leader is an exception. It can commit an entry that other nodes hold before its own lazy write is durable. The
     /// entry must then have the leader's term, and some disk must have held it.
-    pub fn within(&self, claim: Claim, logs: &Logs, leads: Option<Term>) -> Result<(), String> {
+    pub fn within(&self, claim: Claim, logs: &Logs, leads: Option<Term>) -> Result<(), Evidence> {
         let Claim { node, index, entry_term, .. } = claim;
         match logs.term_at(node, index) {
             Some(term) if term == entry_term => Ok(()),
-            Some(term) => Err(format!(
+            Some(term) => Err(evidence!(
+                "other-entry",
                 "{node} considers {index} of {entry_term} committed, but its own entry there is from {term}"
             )),
             None if leads == Some(entry_term) && logs.prefix(index, entry_term).is_some() => Ok(()),
             None => {
                 let last = logs.last(node);
-                Err(format!("{node} considers the log committed up to {index}, but its own log ends at {last}"))
+                Err(evidence!(
+                    "beyond-log",
+                    "{node} considers the log committed up to {index}, but its own log ends at {last}"
+                ))
             }
         }
     }
 
     /// Checks that no two nodes commit different entries at the same index.
-    pub fn agrees(&self, claim: Claim, logs: &Logs) -> Result<(), String> {
+    pub fn agrees(&self, claim: Claim, logs: &Logs) -> Result<(), Evidence> {
         let Claim { node, index, entry_term, .. } = claim;
         let shared = index.min(self.last());
         if shared.0 == 0 {
@@ -141,9 +146,11 @@ impl Committed {
         // If the claim reaches further than the known log, the node's own log says which entry it has committed there.
         let own = if index == shared { Some(entry_term) } else { logs.term_at(node, shared) };
         match own {
-            Some(term) if term != chosen.term => Err(format!(
+            Some(term) if term != chosen.term => Err(evidence!(
+                "entries-differ",
                 "two different entries are committed at {shared}: one of {} at {}, and one of {term} at {node}",
-                chosen.term, chosen.by
+                chosen.term,
+                chosen.by
             )),
             Some(_) | None => Ok(()),
         }
@@ -151,7 +158,7 @@ impl Committed {
 
     /// Checks that when an entry is first committed, every quorum has a member with the entry on disk. Returns `None`
     /// if the entry was committed before.
-    pub fn durable(&self, claim: Claim, logs: &Logs) -> Option<Result<(), String>> {
+    pub fn durable(&self, claim: Claim, logs: &Logs) -> Option<Result<(), Evidence>> {
         let Claim { node, index, entry_term, term } = claim;
         if index <= self.last() {
             return None;
@@ -166,7 +173,8 @@ impl Committed {
         Some(if holders >= needed {
             Ok(())
         } else {
-            Err(format!(
+            Err(evidence!(
+                "too-few-disks",
                 "{node} considers {index} of {entry_term} committed, but only {holders} of {nodes} disks hold it; it \
                  needs {needed}"
             ))
@@ -176,7 +184,13 @@ impl Committed {
     /// Checks the same with the configuration that the node uses. A quorum of a joint configuration consists of a
     /// majority of the old voters and a majority of the new ones. A set therefore intersects every quorum if it
     /// intersects every majority of one of the two groups.
-    fn durable_in(&self, configuration: &Configuration, since: Index, claim: Claim, logs: &Logs) -> Result<(), String> {
+    fn durable_in(
+        &self,
+        configuration: &Configuration,
+        since: Index,
+        claim: Claim,
+        logs: &Logs,
+    ) -> Result<(), Evidence> {
         let Claim { node, index, entry_term, .. } = claim;
         let meets = |set: NodeSet| {
             let holders = set.nodes().filter(|member| logs.term_at(*member, index) == Some(entry_term)).count() as u32;
@@ -191,28 +205,33 @@ impl Committed {
         if meets_every_quorum {
             return Ok(());
         }
-        Err(format!(
+        Err(evidence!(
+            "too-few-disks",
             "{node} considers {index} of {entry_term} committed, but too few members of {configuration} have it on disk"
         ))
     }
 
     /// Checks that a snapshot covers only committed entries.
-    pub fn covers(&self, node: NodeId, index: Index, entry_term: Term) -> Result<(), String> {
+    pub fn covers(&self, node: NodeId, index: Index, entry_term: Term) -> Result<(), Evidence> {
         match self.term_at(index) {
             Some(term) if term == entry_term => Ok(()),
-            Some(term) => Err(format!(
+            Some(term) => Err(evidence!(
+                "other-term",
                 "{node} has a snapshot up to {index} of {entry_term}, but the committed entry there is of {term}"
             )),
             None => {
                 let last = self.last();
-                Err(format!("{node} has a snapshot up to {index}, but the log is committed only up to {last}"))
+                Err(evidence!(
+                    "beyond-commit",
+                    "{node} has a snapshot up to {index}, but the log is committed only up to {last}"
+                ))
             }
         }
     }
 
     /// Checks that at most one configuration in a node's log is not committed yet. Configurations of t0 do not count,
     /// because all logs begin with them.
-    pub fn one_change(&self, node: NodeId, logs: &Logs) -> Result<(), String> {
+    pub fn one_change(&self, node: NodeId, logs: &Logs) -> Result<(), Evidence> {
         let all = logs.configurations(node);
         let uncommitted = all[all.partition_point(|(at, _)| *at <= self.last())..].iter();
         let open = uncommitted.filter(|(at, _)| logs.term_at(node, *at) != Some(Term(0)));
@@ -220,7 +239,11 @@ impl Committed {
             return Ok(());
         }
         let open: Vec<String> = open.map(|(at, configuration)| format!("{configuration} at {at}")).collect();
-        Err(format!("the log of {node} contains several configurations that are not committed: {}", open.join(", ")))
+        Err(evidence!(
+            "several-changes",
+            "the log of {node} contains several configurations that are not committed: {}",
+            open.join(", ")
+        ))
     }
 
     /// Checks that a leader commits nothing more after it has been removed from the cluster, that is, after it learned
@@ -228,14 +251,15 @@ impl Committed {
     ///
     /// Returns `None` if its log contains no configuration. Appended entries are not checked, because an earlier lazy
     /// write may become durable later.
-    pub fn resigned(&self, claim: Claim, logs: &Logs) -> Option<Result<(), String>> {
+    pub fn resigned(&self, claim: Claim, logs: &Logs) -> Option<Result<(), Evidence>> {
         let Claim { node: leader, index, term, .. } = claim;
         let (at, members) = logs.configurations(leader).last()?;
         let known = self.nodes[leader.index()].now;
         if *at > known || index <= known || members.votes(leader) {
             return Some(Ok(()));
         }
-        Some(Err(format!(
+        Some(Err(evidence!(
+            "removed-leader",
             "{leader} leads {term} and committed up to {index}, although it knew the log committed up to {known}, and \
              the members are {members} since {at}"
         )))
@@ -272,7 +296,7 @@ impl Committed {
     /// What matters is the term in which an entry was committed, not the term of the entry itself. Otherwise the check
     /// would report correct runs of Raft: a leader of term 2 with delayed votes may be elected after an entry of term 1
     /// was committed in term 3.
-    pub fn complete(&self, leader: NodeId, term: Term, logs: &Logs) -> Result<(), String> {
+    pub fn complete(&self, leader: NodeId, term: Term, logs: &Logs) -> Result<(), Evidence> {
         // Later entries were usually committed in later terms, so this search ends almost at once. Because of log
         // matching, it is enough to check the last such entry.
         let found = self.log.iter().enumerate().rev().find(|(_, chosen)| chosen.since < term);
@@ -282,7 +306,7 @@ impl Committed {
 
     /// Checks the same in the opposite order: an entry is recognised as committed late, when the leader of a later term
     /// is already active. The log of that leader must contain the entry.
-    pub fn complete_already(claim: Claim, (leader, leads): (NodeId, Term), logs: &Logs) -> Result<(), String> {
+    pub fn complete_already(claim: Claim, (leader, leads): (NodeId, Term), logs: &Logs) -> Result<(), Evidence> {
         if claim.term >= leads {
             return Ok(());
         }
@@ -292,22 +316,25 @@ impl Committed {
     /// Checks that a node never deletes committed entries, not even after a restart. Its log ended at `before`, and it
     /// kept the entries up to `last`. Entries that a crash removed because they were not synced do not count as
     /// deleted.
-    pub fn kept(&self, node: NodeId, last: Index, before: Index) -> Result<(), String> {
+    pub fn kept(&self, node: NodeId, last: Index, before: Index) -> Result<(), Evidence> {
         let ever = self.nodes[node.index()].ever;
         if last >= ever.min(before) {
             return Ok(());
         }
-        Err(format!("{node} truncated its log to {last}, but it had considered the log committed up to {ever}"))
+        Err(evidence!(
+            "truncated",
+            "{node} truncated its log to {last}, but it had considered the log committed up to {ever}"
+        ))
     }
 
     /// Checks that every surviving member knows that the log is committed up to `last`.
-    pub fn known_to(&self, survivors: &[bool], members: Option<NodeSet>, last: Index) -> Result<(), String> {
+    pub fn known_to(&self, survivors: &[bool], members: Option<NodeSet>, last: Index) -> Result<(), Evidence> {
         let mut nodes = NodeId::all(self.nodes.len() as u32).zip(&self.nodes);
         let counts = |node: NodeId| survivors[node.index()] && members.is_none_or(|members| members.has(node));
         match nodes.find(|(node, reached)| counts(*node) && reached.now < last) {
             None => Ok(()),
             Some((node, reached)) => {
-                Err(format!("{node} knows that the log is committed up to {}, but not up to {last}", reached.now))
+                Err(phrase!("{node} knows that the log is committed up to {}, but not up to {last}", reached.now))
             }
         }
     }
@@ -335,12 +362,15 @@ fn has(
     entry_term: Term,
     since: Term,
     logs: &Logs,
-) -> Result<(), String> {
+) -> Result<(), Evidence> {
     let what = match logs.term_at(leader, index) {
         Some(held) if held == entry_term => return Ok(()),
         Some(held) => format!("its own entry there is from {held}"),
         None if logs.last(leader) == Index(0) => "its log is empty".to_owned(),
         None => format!("its log ends at {}", logs.last(leader)),
     };
-    Err(format!("{leader} leads {leads}, but it lacks {index} of {entry_term}, which was committed in {since}: {what}"))
+    Err(evidence!(
+        "lacks-entry",
+        "{leader} leads {leads}, but it lacks {index} of {entry_term}, which was committed in {since}: {what}"
+    ))
 }

@@ -3,6 +3,7 @@
 
 use crate::replicated_log::{Index, Term};
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Deposed {
@@ -26,11 +27,12 @@ impl Deposed {
     }
 
     /// Checks who has answered a read. Its value may be right by luck, if the later leader has not written the key yet.
-    pub fn answered(&self, leader: NodeId, own: Term, request: RequestId) -> Option<Result<(), String>> {
+    pub fn answered(&self, leader: NodeId, own: Term, request: RequestId) -> Option<Result<(), Evidence>> {
         let (_, latest) = self.reads.get(request.client.index()).filter(|read| read.0 == request.sequence)?;
         Some(match own >= *latest {
             true => Ok(()),
-            false => Err(format!(
+            false => Err(evidence!(
+                "deposed-read",
                 "{leader} answered {request} as the leader of {own}, but {latest} had a leader before that read"
             )),
         })
@@ -44,11 +46,12 @@ impl Deposed {
     }
 
     /// Checks a proposal. It carries the commit index, which followers take for a proof of the leader's own proposals.
-    pub fn proposed(&self, leader: NodeId, own: Term) -> Result<(), String> {
+    pub fn proposed(&self, leader: NodeId, own: Term) -> Result<(), Evidence> {
         match self.overtaken.get(&(leader, own)) {
-            Some((index, later)) => {
-                Err(format!("{leader} goes on leading {own}, but has learned that {later} has filled {index}"))
-            }
+            Some((index, later)) => Err(evidence!(
+                "deposed-proposal",
+                "{leader} goes on leading {own}, but has learned that {later} has filled {index}"
+            )),
             None => Ok(()),
         }
     }

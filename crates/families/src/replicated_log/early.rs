@@ -5,6 +5,7 @@ use crate::replicated_log::logs::Logs;
 use crate::replicated_log::{Command, Index};
 use crate::store::{Model, Op, Reply};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::ensure;
 use std::collections::BTreeSet;
 
@@ -79,10 +80,12 @@ impl EarlyReplies {
     }
 
     /// Checks that a client has made the request that a primary appends. The client has given up all but its last one.
-    pub fn was_asked(&self, node: NodeId, request: RequestId, op: Op) -> Result<(), String> {
+    pub fn was_asked(&self, node: NodeId, request: RequestId, op: Op) -> Result<(), Evidence> {
         let last = self.asked.get(&request.client);
         let was_asked = last.is_some_and(|last| request.sequence < last.0 || (request.sequence, op) == *last);
-        ensure(was_asked, || format!("{node} appended `{op}` for {request}, but no client has made that request"))
+        ensure(was_asked, || {
+            evidence!("unrequested", "{node} appended `{op}` for {request}, but no client has made that request")
+        })
     }
 
     /// Compares a reply with the log of its sender. Returns the index of the request, unless the reply is a repetition.
@@ -92,15 +95,18 @@ impl EarlyReplies {
         request: RequestId,
         reply: &Reply,
         disks: Disks,
-    ) -> Result<Option<Index>, String> {
+    ) -> Result<Option<Index>, Evidence> {
         let replica = self.replicas.entry(node).or_default();
         replica.catch_up(node, disks.logs);
 
         let Some(executed) = replica.result(request) else {
-            return Err(format!("{node} answered {request} with `{reply}`, but the request is not in its log"));
+            return Err(evidence!(
+                "wrong-reply",
+                "{node} answered {request} with `{reply}`, but the request is not in its log"
+            ));
         };
         ensure(executed.reply == *reply, || {
-            format!("{node} answered {request} with `{reply}`, but its log gives `{}`", executed.reply)
+            evidence!("wrong-reply", "{node} answered {request} with `{reply}`, but its log gives `{}`", executed.reply)
         })?;
         if executed.is_answered {
             return Ok(None);

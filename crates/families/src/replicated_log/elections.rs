@@ -2,6 +2,7 @@
 
 use crate::replicated_log::{Index, Term};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 /// The elected leaders, and the term and vote of each node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Elections {
@@ -32,14 +33,14 @@ impl Elections {
     }
 
     /// Checks that at most one leader is elected in a term.
-    pub fn elected(&mut self, node: NodeId, term: Term) -> Result<(), String> {
+    pub fn elected(&mut self, node: NodeId, term: Term) -> Result<(), Evidence> {
         self.nodes[node.index()].leads = Some(term);
         let first = *self.leaders.entry(term).or_insert(node);
-        if first == node { Ok(()) } else { Err(format!("two leaders in {term}: {first} and {node}")) }
+        if first == node { Ok(()) } else { Err(evidence!("two-leaders", "two leaders in {term}: {first} and {node}")) }
     }
 
     /// Checks that a node's term only increases.
-    pub fn adopted(&mut self, node: NodeId, term: Term) -> Result<(), String> {
+    pub fn adopted(&mut self, node: NodeId, term: Term) -> Result<(), Evidence> {
         let standing = &mut self.nodes[node.index()];
         let (before, present) = (standing.term, standing.present());
         standing.term = term;
@@ -48,23 +49,26 @@ impl Elections {
         if term > before && term >= present {
             Ok(())
         } else if term == before {
-            Err(format!("{node} adopted {term} twice, so it had forgotten the term"))
+            Err(evidence!("term-repeated", "{node} adopted {term} twice, so it had forgotten the term"))
         } else {
-            Err(format!("{node} went back from {present} to {term}"))
+            Err(evidence!("term-decreased", "{node} went back from {present} to {term}"))
         }
     }
 
     /// Checks that a node votes for at most one candidate in a term.
-    pub fn voted(&mut self, node: NodeId, term: Term, candidate: NodeId) -> Result<(), String> {
+    pub fn voted(&mut self, node: NodeId, term: Term, candidate: NodeId) -> Result<(), Evidence> {
         let standing = &mut self.nodes[node.index()];
         let present = standing.present();
         if term < present {
-            return Err(format!("{node} voted for {candidate} in {term}, but it was already in {present}"));
+            return Err(evidence!(
+                "old-vote",
+                "{node} voted for {candidate} in {term}, but it was already in {present}"
+            ));
         }
         standing.leads = standing.leads.filter(|leads| *leads >= term);
         match standing.vote {
             Some((of, for_whom)) if of == term && for_whom != candidate => {
-                Err(format!("{node} voted twice in {term}: for {for_whom} and for {candidate}"))
+                Err(evidence!("two-votes", "{node} voted twice in {term}: for {for_whom} and for {candidate}"))
             }
             Some(_) | None => {
                 standing.vote = Some((term, candidate));
@@ -75,20 +79,21 @@ impl Elections {
 
     /// Checks that a node accepts an entry in a slot only in the term that it is in. It must have promised this term
     /// before.
-    pub fn accepts(&self, node: NodeId, term: Term) -> Result<(), String> {
+    pub fn accepts(&self, node: NodeId, term: Term) -> Result<(), Evidence> {
         let present = self.nodes[node.index()].present();
         if term == present {
             Ok(())
         } else {
-            Err(format!("{node} accepted an entry of {term}, but it is in {present}"))
+            Err(evidence!("old-entry", "{node} accepted an entry of {term}, but it is in {present}"))
         }
     }
 
     /// Checks that a leader does not shorten or overwrite its log. The log ended at `before`, and the node kept the
     /// entries up to `kept`.
-    pub fn rewrote(&self, node: NodeId, kept: Index, before: Index) -> Result<(), String> {
+    pub fn rewrote(&self, node: NodeId, kept: Index, before: Index) -> Result<(), Evidence> {
         match self.nodes[node.index()].leads {
-            Some(term) if kept < before => Err(format!(
+            Some(term) if kept < before => Err(evidence!(
+                "leader-rewrote",
                 "{node}, the leader of {term}, deleted or overwrote its log after {kept}; the log ended at {before}"
             )),
             Some(_) | None => Ok(()),

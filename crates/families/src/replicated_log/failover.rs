@@ -5,6 +5,7 @@
 use crate::replicated_log::{Index, NodeSet, Term};
 use serde::Deserialize;
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::ensure;
 
 /// The value of the key `failover` among the rules of in-sync sets.
@@ -86,9 +87,13 @@ impl Detectors {
     }
 
     /// Checks that a view server has replaced a dead primary by the end of its step.
-    pub fn has_replaced(&mut self, node: NodeId) -> Result<(), String> {
+    pub fn has_replaced(&mut self, node: NodeId) -> Result<(), Evidence> {
         let Some(primary) = self.due.remove(&node) else { return Ok(()) };
-        Err(format!("{node} keeps the primary {primary}, which has missed {} heartbeats", self.rules.misses))
+        Err(evidence!(
+            "silent-primary-kept",
+            "{node} keeps the primary {primary}, which has missed {} heartbeats",
+            self.rules.misses
+        ))
     }
 
     fn live(&self, node: NodeId, servers: NodeSet) -> NodeSet {
@@ -100,14 +105,16 @@ impl Detectors {
     }
 
     /// Checks that a server has been silent for long enough before a node removes it.
-    pub fn may_remove(&self, node: NodeId, server: NodeId) -> Result<(), String> {
+    pub fn may_remove(&self, node: NodeId, server: NodeId) -> Result<(), Evidence> {
         let (silent, misses) = (self.known(node, server).silent, self.rules.misses);
-        ensure(silent >= misses, || format!("{node} removes {server} after {silent} of {misses} missed heartbeats"))
+        ensure(silent >= misses, || {
+            evidence!("removed-early", "{node} removes {server} after {silent} of {misses} missed heartbeats")
+        })
     }
 
     /// Checks the members and the primary of the view that follows a dead primary. `line` lists the earlier members in
     /// the order in which they joined, and is empty if the oracle does not know it.
-    pub fn may_replace(&mut self, node: NodeId, replacement: Replacement, line: &[NodeId]) -> Result<(), String> {
+    pub fn may_replace(&mut self, node: NodeId, replacement: Replacement, line: &[NodeId]) -> Result<(), Evidence> {
         let Replacement { old, new, before, after } = replacement;
         self.due.remove(&node);
         self.may_remove(node, old)?;
@@ -118,7 +125,10 @@ impl Detectors {
             return Ok(());
         }
         ensure(after == live && live.has(new), || {
-            format!("{node} makes {new} the primary of {after}, but the live servers in sync are {live}")
+            evidence!(
+                "primary-not-in-sync",
+                "{node} makes {new} the primary of {after}, but the live servers in sync are {live}"
+            )
         })?;
 
         if self.rules.most_recent {
@@ -126,19 +136,20 @@ impl Detectors {
         }
         match line.iter().find(|server| live.has(**server)) {
             Some(first) if *first != new => {
-                Err(format!("{node} makes {new} the primary, but {first} is first in line"))
+                Err(evidence!("out-of-line", "{node} makes {new} the primary, but {first} is first in line"))
             }
             Some(_) | None => Ok(()),
         }
     }
 
-    fn is_most_recent(&self, node: NodeId, new: NodeId, live: NodeSet) -> Result<(), String> {
+    fn is_most_recent(&self, node: NodeId, new: NodeId, live: NodeSet) -> Result<(), Evidence> {
         let (term, index) = self.known(node, new).end;
         for other in live.nodes() {
             let theirs = self.known(node, other).end;
             ensure(theirs <= (term, index), || {
                 let (their_term, their_index) = theirs;
-                format!(
+                evidence!(
+                    "not-most-recent",
                     "{node} makes {new} the primary, whose log ends at {index} of {term}, but {other} has reported \
                      {their_index} of {their_term}"
                 )

@@ -12,6 +12,7 @@ use crate::store::{Op, Reply};
 use serde::Deserialize;
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 
 /// The value of the key `in_sync_sets` in the configuration.
@@ -191,18 +192,23 @@ impl InSync {
     }
 
     /// Checks that a backup copies only the log of the primary of its own view.
-    fn is_from_primary(&self, node: NodeId, index: Index, entry: Entry, disks: Disks) -> Result<(), String> {
+    fn is_from_primary(&self, node: NodeId, index: Index, entry: Entry, disks: Disks) -> Result<(), Evidence> {
         let term = self.terms[node.index()];
-        ensure(entry.term <= term, || format!("{node} wrote {entry} at {index}, but it has only entered {term}"))?;
+        ensure(entry.term <= term, || {
+            evidence!("future-entry", "{node} wrote {entry} at {index}, but it has only entered {term}")
+        })?;
 
         let Some(primary) = self.witness(term, disks) else { return Ok(()) };
         ensure(disks.logs.term_at(primary, index) == Some(entry.term), || {
-            format!("{node} wrote {entry} at {index} in {term}, but its primary {primary} has no such entry")
+            evidence!(
+                "not-from-primary",
+                "{node} wrote {entry} at {index} in {term}, but its primary {primary} has no such entry"
+            )
         })
     }
 
     /// Checks that a server in sync deletes an entry only if it is neither committed nor in the log of the primary.
-    fn may_delete(&self, node: NodeId, index: Index, disks: Disks) -> Result<(), String> {
+    fn may_delete(&self, node: NodeId, index: Index, disks: Disks) -> Result<(), Evidence> {
         let term = self.terms[node.index()];
         let is_member = self.views.get(&term).is_some_and(|view| view.members.has(node));
         let Some(deleted) = disks.logs.term_at(node, index) else { return Ok(()) };
@@ -214,7 +220,10 @@ impl InSync {
 
         // A later view can commit the entry without this server, which does not know yet that it was removed.
         ensure(disks.committed.known_in(term, index) != Some(deleted), || {
-            format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which is committed")
+            evidence!(
+                "deleted-in-sync",
+                "{node} is in sync in {term}, but it deleted {index} of {deleted}, which is committed"
+            )
         })?;
 
         // A predecessor can lack an entry that the head has. Its successor then deletes the entry, and gets it again.
@@ -223,26 +232,35 @@ impl InSync {
         }
         let Some(primary) = self.witness(term, disks).filter(|primary| *primary != node) else { return Ok(()) };
         ensure(disks.logs.term_at(primary, index) != Some(deleted), || {
-            format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which its primary {primary} has")
+            evidence!(
+                "deleted-in-sync",
+                "{node} is in sync in {term}, but it deleted {index} of {deleted}, which its primary {primary} has"
+            )
         })
     }
 
     /// Checks that a view in which a node appends or commits an entry has `min_in_sync` members.
-    fn is_large_enough(&self, node: NodeId, term: Term, index: Index) -> Result<(), String> {
+    fn is_large_enough(&self, node: NodeId, term: Term, index: Index) -> Result<(), Evidence> {
         let Some(View { members, .. }) = self.views.get(&term) else { return Ok(()) };
         let least = self.rules.min_in_sync;
         ensure(members.count() >= least, || {
-            format!("{node} accepted {index} in {term} with only {members} in sync, but `min_in_sync` is {least}")
+            evidence!(
+                "too-few-in-sync",
+                "{node} accepted {index} in {term} with only {members} in sync, but `min_in_sync` is {least}"
+            )
         })
     }
 
     /// Checks that an entry which is committed late is on all members of the views that have begun since.
-    fn is_in_later_views(&self, claim: Claim, disks: Disks) -> Result<(), String> {
+    fn is_in_later_views(&self, claim: Claim, disks: Disks) -> Result<(), Evidence> {
         let Claim { node, index, entry_term, term } = claim;
         for (later, view) in self.views.range(term.next()..) {
             for member in view.members.nodes().filter(|member| !disks.lost.contains(member)) {
                 ensure(disks.logs.term_at(member, index) == Some(entry_term), || {
-                    format!("{node} committed {index} in {term}, but {member} is in sync in {later} without it")
+                    evidence!(
+                        "missing-in-later-view",
+                        "{node} committed {index} in {term}, but {member} is in sync in {later} without it"
+                    )
                 })?;
             }
         }
@@ -250,14 +268,19 @@ impl InSync {
     }
 
     /// Checks that the server which answers a read has not missed a view that had committed `known` before the read.
-    pub fn may_read(&self, node: NodeId, request: RequestId, known: Index, disks: Disks) -> Result<(), String> {
+    pub fn may_read(&self, node: NodeId, request: RequestId, known: Index, disks: Disks) -> Result<(), Evidence> {
         let term = self.terms[node.index()];
         let is_member = self.views.get(&term).is_none_or(|view| view.members.has(node));
-        ensure(is_member, || format!("{node} answered the read {request}, but it is not in sync in {term}"))?;
+        ensure(is_member, || {
+            evidence!("read-out-of-sync", "{node} answered the read {request}, but it is not in sync in {term}")
+        })?;
 
         let Some(newest) = disks.committed.term_at(known).filter(|_| self.rules.confirms_reads) else { return Ok(()) };
         ensure(newest <= term, || {
-            format!("{node} answered the read {request} in {term}, but {known} of {newest} was committed before it")
+            evidence!(
+                "stale-read",
+                "{node} answered the read {request} in {term}, but {known} of {newest} was committed before it"
+            )
         })
     }
 
@@ -270,7 +293,7 @@ impl InSync {
         request: RequestId,
         reply: &Reply,
         disks: Disks,
-    ) -> Option<Result<(), String>> {
+    ) -> Option<Result<(), Evidence>> {
         let copies = self.rules.early_copies?;
         Some(self.check_early(node, request, reply, copies, disks))
     }
@@ -282,10 +305,13 @@ impl InSync {
         reply: &Reply,
         copies: u32,
         disks: Disks,
-    ) -> Result<(), String> {
+    ) -> Result<(), Evidence> {
         let term = self.terms[node.index()];
         let Some(view) = self.views.get(&term).filter(|view| view.primary == node) else {
-            return Err(format!("{node} answered {request} with `{reply}`, but it is not the primary of {term}"));
+            return Err(evidence!(
+                "wrong-reply",
+                "{node} answered {request} with `{reply}`, but it is not the primary of {term}"
+            ));
         };
         let backups = view.members.without(NodeSet::default().with(node));
 
@@ -299,7 +325,10 @@ impl InSync {
         let (commit, _) = disks.committed.reached(node);
         if index <= commit {
             return ensure(backups.count() <= copies, || {
-                format!("{node} answered {request} only after the commit, but it should wait for {copies} of {backups}")
+                evidence!(
+                    "late-reply",
+                    "{node} answered {request} only after the commit, but it should wait for {copies} of {backups}"
+                )
             });
         }
 
@@ -310,7 +339,10 @@ impl InSync {
         };
         let holders = backups.nodes().filter(may_have_had).count() as u32;
         ensure(holders >= copies, || {
-            format!("{node} answered {request}, but only {holders} of {copies} required backups have {index} on disk")
+            evidence!(
+                "too-few-copies",
+                "{node} answered {request}, but only {holders} of {copies} required backups have {index} on disk"
+            )
         })
     }
 
@@ -328,11 +360,14 @@ impl InSync {
 }
 
 /// Checks that every member of a new view has all entries that earlier views have committed.
-fn are_complete(members: NodeSet, term: Term, disks: Disks) -> Result<(), String> {
+fn are_complete(members: NodeSet, term: Term, disks: Disks) -> Result<(), Evidence> {
     for member in members.nodes().filter(|member| !disks.lost.contains(member)) {
         ensure(disks.committed.complete(member, term, disks.logs).is_ok(), || {
             let last = disks.logs.last(member);
-            format!("{member} is in sync in {term}, but its log up to {last} lacks an entry that was committed before")
+            evidence!(
+                "incomplete-log",
+                "{member} is in sync in {term}, but its log up to {last} lacks an entry that was committed before"
+            )
         })?;
     }
     Ok(())

@@ -3,6 +3,7 @@
 use crate::replicated_log::committed::Committed;
 use crate::replicated_log::{Command, Configuration, Entry, Index, Term};
 use splitbrain_core::node::{Digest, NodeId, SortedMap, mix};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 /// An entry in a node's log: its term, and a digest of the log up to and including this entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Place {
@@ -85,16 +86,20 @@ impl Logs {
     }
 
     /// Records an entry in an independent slot, and checks that there is only one command per slot and term.
-    pub fn know(&mut self, node: NodeId, index: Index, entry: Entry) -> Result<(), String> {
+    pub fn know(&mut self, node: NodeId, index: Index, entry: Entry) -> Result<(), Evidence> {
         if let Some(known) = self.known(index, entry.term) {
             if known.entry.command == entry.command {
                 return Ok(());
             }
             let other = known.entry.command;
-            return Err(format!("{node} has {entry} at {index}, but `{other}` was accepted there in {}", entry.term));
+            return Err(evidence!(
+                "entries-differ",
+                "{node} has {entry} at {index}, but `{other}` was accepted there in {}",
+                entry.term
+            ));
         }
         if index.0 == 0 || index.0 > FURTHEST {
-            return Err(format!("{node} has {entry} at {index}, which is not a valid index"));
+            return Err(evidence!("entries-differ", "{node} has {entry} at {index}, which is not a valid index"));
         }
         let place = index.0 as usize - 1;
         if self.first.len() <= place {
@@ -187,10 +192,13 @@ impl Logs {
 
     /// Records an entry on a node's disk. Returns the results of two checks: its position and term must fit into the
     /// log, and the log up to it must match all other logs.
-    pub fn append(&mut self, node: NodeId, index: Index, entry: Entry) -> (Result<(), String>, Result<(), String>) {
+    pub fn append(&mut self, node: NodeId, index: Index, entry: Entry) -> (Result<(), Evidence>, Result<(), Evidence>) {
         let last = self.last(node);
         if index.0 == 0 || index > last.next() {
-            let gap = format!("{node} wrote {entry} at {index}, but its log ends at {last}, which leaves a gap");
+            let gap = evidence!(
+                "misplaced-entry",
+                "{node} wrote {entry} at {index}, but its log ends at {last}, which leaves a gap"
+            );
             return (Err(gap), Ok(()));
         }
         let monotone = self.fits(node, index, entry);
@@ -209,8 +217,10 @@ impl Logs {
         // they no longer belong there.
         if damaged && matching.is_ok() {
             let kept = index.next();
-            matching =
-                Err(format!("{node} overwrote another entry with {entry} at {index}, but kept its log from {kept} on"));
+            matching = Err(evidence!(
+                "kept-tail",
+                "{node} overwrote another entry with {entry} at {index}, but kept its log from {kept} on"
+            ));
         }
         (monotone, matching)
     }
@@ -255,22 +265,25 @@ impl Logs {
     }
 
     /// Checks that terms never decrease along the log, neither before nor after this entry.
-    fn fits(&self, node: NodeId, index: Index, entry: Entry) -> Result<(), String> {
+    fn fits(&self, node: NodeId, index: Index, entry: Entry) -> Result<(), Evidence> {
         if let Some(before) = self.term_at(node, index.previous())
             && before > entry.term
         {
-            return Err(format!("{node} wrote {entry} at {index}, after an entry of {before}"));
+            return Err(evidence!("misplaced-entry", "{node} wrote {entry} at {index}, after an entry of {before}"));
         }
         if let Some(after) = self.term_at(node, index.next())
             && after < entry.term
         {
-            return Err(format!("{node} wrote {entry} at {index}, before an existing entry of {after}"));
+            return Err(evidence!(
+                "misplaced-entry",
+                "{node} wrote {entry} at {index}, before an existing entry of {after}"
+            ));
         }
         Ok(())
     }
 
     /// Checks that logs with the same entry (index and term) are identical up to it.
-    fn matches(&mut self, node: NodeId, index: Index, entry: Entry, prefix: u64) -> Result<(), String> {
+    fn matches(&mut self, node: NodeId, index: Index, entry: Entry, prefix: u64) -> Result<(), Evidence> {
         let place = index.0 as usize - 1;
         if self.first.len() <= place {
             self.first.resize(place + 1, None);
@@ -297,7 +310,8 @@ impl Logs {
         } else {
             format!("another log has `{}` there", known.entry.command)
         };
-        Err(format!(
+        Err(evidence!(
+            "entries-differ",
             "{node} has {entry} at {index}, but {what}: the index and the term are the same, but the logs differ"
         ))
     }

@@ -15,6 +15,7 @@ use crate::replicated_log::slots::Slots;
 use crate::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term, members};
 use crate::store::{Op, Reply};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, OpenChange, Oracle, read_setting};
 use survivors::Wishes;
 
@@ -102,7 +103,7 @@ impl Oracle<ReplicatedLog> for LogOracle {
         self.in_sync.as_ref().map_or_else(Vec::new, |in_sync| in_sync.counted(disks))
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.known_to(survivors, self.committed.last())
     }
 
@@ -139,7 +140,7 @@ impl Oracle<ReplicatedLog> for LogOracle {
         Backlog { missing: lags.chain(open).sum(), unseen: unseen.unwrap_or(0) }
     }
 
-    fn unfinished(&self) -> Option<String> {
+    fn unfinished(&self) -> Option<Evidence> {
         self.in_sync.as_ref()?.spares.0.overdue()
     }
 
@@ -150,7 +151,7 @@ impl Oracle<ReplicatedLog> for LogOracle {
 
 impl LogOracle {
     /// Checks that every surviving member knows that the log is committed up to `index`.
-    fn known_to(&self, survivors: &[bool], index: Index) -> Result<(), String> {
+    fn known_to(&self, survivors: &[bool], index: Index) -> Result<(), Evidence> {
         let members = self.applied.configuration().map(|configuration| configuration.members());
         self.committed.known_to(survivors, members, index)
     }
@@ -177,7 +178,7 @@ impl LogOracle {
     }
 
     /// Checks a reply. A primary that answers early is compared with its own log, and not with the committed one.
-    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply) -> Result<(), String> {
+    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply) -> Result<(), Evidence> {
         if let Some(in_sync) = &mut self.in_sync {
             let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
             if let Some(verdict) = in_sync.answered_early(node, request, reply, disks) {
@@ -269,7 +270,8 @@ impl LogOracle {
         let covers = covers.and_then(|()| match members {
             Some(members) if Some(members) != committed => {
                 let committed = committed.map_or_else(|| "none".to_owned(), |committed| committed.to_string());
-                Err(format!(
+                Err(evidence!(
+                    "wrong-members",
                     "the snapshot of {node} up to {index} holds the members {members}; the last configuration \
                      committed by then is {committed}"
                 ))
@@ -291,7 +293,8 @@ impl LogOracle {
         let before = self.logs.last(node);
         if kept {
             let matching = match self.logs.term_at(node, index) {
-                Some(term) if term != entry_term && before > index => Err(format!(
+                Some(term) if term != entry_term && before > index => Err(evidence!(
+                    "kept-after-snapshot",
                     "{node} kept its log behind {index}, although its own entry there is from {term}, and that of the \
                      snapshot from {entry_term}"
                 )),

@@ -9,6 +9,7 @@
 use crate::replicated_log::{Command, Index};
 use crate::store::{Element, Key, Model, Op};
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 /// A value of a key, and the index from which it is current.
 type Since = (Index, Vec<Element>);
 
@@ -62,14 +63,15 @@ impl Reads {
         value: &[Element],
         executed: Index,
         log: impl Fn(Index) -> Option<Command>,
-    ) -> Result<(), String> {
+    ) -> Result<(), Evidence> {
         let open = self.open.get(request.client.index()).copied().flatten();
         let (key, known) = match open {
             Some((sequence, key, known)) if sequence == request.sequence => (key, known),
             // The client has moved on and will ignore this reply.
             Some((sequence, ..)) if sequence > request.sequence => return Ok(()),
             Some(_) | None => {
-                return Err(format!(
+                return Err(evidence!(
+                    "wrong-reply",
                     "{node} answered {request} with {value:?}, but the request is not in the committed log"
                 ));
             }
@@ -90,7 +92,8 @@ impl Reads {
             None => {
                 let empty = current.is_none().then(|| "[]".to_owned());
                 let right = empty.into_iter().chain(candidates.iter().map(|(_, value)| format!("{value:?}")));
-                Err(format!(
+                Err(evidence!(
+                    "stale-read",
                     "{node} answered {request}, a read of {key}, with {value:?} instead of {}: clients had seen the \
                      log up to {known} before that read",
                     right.take(3).collect::<Vec<_>>().join(" or ")

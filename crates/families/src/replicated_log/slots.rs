@@ -14,6 +14,7 @@ use crate::replicated_log::logs::FURTHEST;
 use crate::replicated_log::{Command, Configuration, Entry, Index, Term};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 /// The slots on every disk, and the chosen entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -38,9 +39,9 @@ pub(super) struct Slots {
 /// The results of the checks on an accepted entry.
 pub(super) struct Verdicts {
     /// Whether the terms in the slot never decrease.
-    pub monotone: Result<(), String>,
+    pub monotone: Result<(), Evidence>,
     /// Whether a chosen entry keeps its command.
-    pub complete: Result<(), String>,
+    pub complete: Result<(), Evidence>,
 }
 
 impl Slots {
@@ -93,9 +94,10 @@ impl Slots {
     /// Records an accepted entry, which replaces the previous one in the slot.
     pub fn accepted(&mut self, node: NodeId, index: Index, entry: Entry) -> Verdicts {
         let monotone = match self.held(node, index) {
-            Some(held) if held.term > entry.term => {
-                Err(format!("{node} accepted {entry} at {index}, but it had already accepted {held} there"))
-            }
+            Some(held) if held.term > entry.term => Err(evidence!(
+                "wrong-accept",
+                "{node} accepted {entry} at {index}, but it had already accepted {held} there"
+            )),
             Some(_) | None => Ok(()),
         };
         self.hold(node, index, entry);
@@ -105,7 +107,7 @@ impl Slots {
                 Ok(())
             }
             Some(chosen) if entry.term > chosen.term && entry.command != chosen.command => {
-                Err(format!("{node} accepted {entry} at {index}, but {chosen} is chosen there"))
+                Err(evidence!("wrong-accept", "{node} accepted {entry} at {index}, but {chosen} is chosen there"))
             }
             Some(_) => Ok(()),
         };
@@ -185,19 +187,20 @@ impl Slots {
     /// Checks that a node accepts an entry only when the members that decide in its slot are known. Returns `None` if
     /// the members do not change, or if a change ends the configuration. In this case, slots can be chosen in any order
     /// before it.
-    pub fn settled(&self, node: NodeId, index: Index, entry: Entry) -> Option<Result<(), String>> {
+    pub fn settled(&self, node: NodeId, index: Index, entry: Entry) -> Option<Result<(), Evidence>> {
         let (after, chosen) = (self.after.filter(|after| *after > 0)?, self.chosen_to);
         if index.0 <= chosen.0.saturating_add(u64::from(after)) {
             return Some(Ok(()));
         }
-        Some(Err(format!(
+        Some(Err(evidence!(
+            "wrong-accept",
             "{node} accepted {entry} at {index}, although it is not known who decides there: the log is chosen only up \
              to {chosen}, and a change of members takes effect {after} slots later"
         )))
     }
 
     /// Records an entry that the node has learned to be chosen, and checks that it is.
-    pub fn decided(&mut self, node: NodeId, index: Index, entry: Entry) -> Result<(), String> {
+    pub fn decided(&mut self, node: NodeId, index: Index, entry: Entry) -> Result<(), Evidence> {
         let newer = self.held(node, index).is_none_or(|held| held.term <= entry.term);
         if newer {
             self.hold(node, index, entry);
@@ -211,22 +214,23 @@ impl Slots {
     }
 
     /// Checks that the command is the chosen one, if there is one.
-    fn agrees(&self, node: NodeId, index: Index, command: Command) -> Result<(), String> {
+    fn agrees(&self, node: NodeId, index: Index, command: Command) -> Result<(), Evidence> {
         match self.chosen(index) {
-            Some(chosen) if chosen.command != command => {
-                Err(format!("{node} considers `{command}` committed at {index}, but {chosen} is chosen there"))
-            }
+            Some(chosen) if chosen.command != command => Err(evidence!(
+                "other-command",
+                "{node} considers `{command}` committed at {index}, but {chosen} is chosen there"
+            )),
             Some(_) | None => Ok(()),
         }
     }
 
     /// Checks a slot that a node considers committed. The node must hold an entry there, it must be the chosen one, and
     /// there must be a chosen one.
-    pub fn committed(&self, node: NodeId, index: Index) -> [Result<(), String>; 3] {
+    pub fn committed(&self, node: NodeId, index: Index) -> [Result<(), Evidence>; 3] {
         let held = self.held(node, index);
         let within = match held {
             Some(_) => Ok(()),
-            None => Err(format!("{node} considers {index} committed, but it has no entry there")),
+            None => Err(evidence!("not-chosen", "{node} considers {index} committed, but it has no entry there")),
         };
         let agrees = held.map_or(Ok(()), |held| self.agrees(node, index, held.command));
         let durable = match self.chosen(index) {
@@ -236,18 +240,21 @@ impl Slots {
         [within, agrees, durable]
     }
 
-    fn unchosen(&self, node: NodeId, index: Index) -> String {
+    fn unchosen(&self, node: NodeId, index: Index) -> Evidence {
         let took = format!("{node} considers {index} committed, but no majority");
         match self.configuration(index) {
-            Some(configuration) => format!("{took} of its members ({configuration}) has accepted the same entry"),
-            None => format!("{took} has accepted the same entry there"),
+            Some(configuration) => {
+                evidence!("not-chosen", "{took} of its members ({configuration}) has accepted the same entry")
+            }
+            None => evidence!("not-chosen", "{took} has accepted the same entry there"),
         }
     }
 
     /// Checks that a node does not write a different command into a slot up to `ever`, its highest commit index.
-    pub fn kept(&self, node: NodeId, index: Index, entry: Entry, ever: Index) -> Result<(), String> {
+    pub fn kept(&self, node: NodeId, index: Index, entry: Entry, ever: Index) -> Result<(), Evidence> {
         match self.held(node, index) {
-            Some(held) if index <= ever && held.command != entry.command => Err(format!(
+            Some(held) if index <= ever && held.command != entry.command => Err(evidence!(
+                "overwritten",
                 "{node} overwrote {held} with {entry} at {index}, although it had considered that slot committed"
             )),
             Some(_) | None => Ok(()),
@@ -269,11 +276,14 @@ impl Slots {
     }
 
     /// Checks that a snapshot contains only chosen entries, without a gap.
-    pub fn covers(&self, node: NodeId, upto: Index, committed: Index) -> Result<(), String> {
+    pub fn covers(&self, node: NodeId, upto: Index, committed: Index) -> Result<(), Evidence> {
         if upto <= committed {
             return Ok(());
         }
-        Err(format!("{node} has a snapshot up to {upto}, but the log is committed only up to {committed}"))
+        Err(evidence!(
+            "beyond-commit",
+            "{node} has a snapshot up to {upto}, but the log is committed only up to {committed}"
+        ))
     }
 
     /// Clears a node's slots, because its disk has lost records.

@@ -3,6 +3,7 @@
 
 use crate::replicated_log::{Index, NodeSet};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 
 /// A server must have joined after it has followed the primary for so many heartbeats.
 const HEARTBEATS: u32 = 20;
@@ -30,8 +31,11 @@ impl Spares {
         }
     }
 
-    pub fn overdue(&self) -> Option<String> {
+    pub fn overdue(&self) -> Option<Evidence> {
         let (server, _) = self.following.iter().find(|(_, heartbeats)| **heartbeats == HEARTBEATS)?;
-        Some(format!("{server} had followed the primary for {HEARTBEATS} heartbeats, but was not in sync"))
+        Some(evidence!(
+            "spare-not-in-sync",
+            "{server} had followed the primary for {HEARTBEATS} heartbeats, but was not in sync"
+        ))
     }
 }

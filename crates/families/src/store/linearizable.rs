@@ -7,6 +7,7 @@ use splitbrain_consistency::linearizable::model::Span;
 use splitbrain_consistency::linearizable::part::{Action, Part, Placed};
 use splitbrain_consistency::linearizable::turns::{CheckedHistory, Limits, Verdict, judge};
 use splitbrain_core::node::{Family, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
@@ -170,9 +171,13 @@ pub fn linearizable(history: &[StoreEvent]) -> OnStore {
         Verdict::Violated(evidence) => {
             let by: Vec<String> = evidence.conflicting.iter().map(|place| words(history, *place as usize)).collect();
             let key = evidence.key.unwrap_or_default();
-            let sentence = format!("{key}: no order of these operations agrees with their results: {}", by.join("; "));
+            let sentence = evidence!(
+                "no-order",
+                "{key}: no order of these operations agrees with their results: {}",
+                by.join("; ")
+            );
             let last = end_of(history, evidence.last as usize).unwrap_or(history.len() - 1);
-            Err(Failure::Violated(sentence, last))
+            Err(Failure::Refuted(sentence, last))
         }
     };
     OnStore { verdict, keys: (explained.len() + parts.len()) as u64, steps }
@@ -182,8 +187,8 @@ pub fn linearizable(history: &[StoreEvent]) -> OnStore {
 fn reads_have_values(history: &[StoreEvent]) -> Result<(), Failure> {
     for (place, Event { request, op, stage, .. }) in history.iter().enumerate() {
         if let (Op::Get(_), Stage::Ok(reply @ (Reply::Written | Reply::Swapped(_)))) = (op, stage) {
-            return Err(Failure::Violated(
-                format!("{request}: `{op}` has returned {reply:?}, expected a value"),
+            return Err(Failure::Refuted(
+                evidence!("no-value", "{request}: `{op}` has returned {reply:?}, expected a value"),
                 place,
             ));
         }

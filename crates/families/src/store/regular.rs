@@ -19,6 +19,7 @@
 use crate::store::linearizable::end_of;
 use crate::store::{Element, Key, Op, Reply};
 use splitbrain_core::node::{Family, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
@@ -49,7 +50,7 @@ pub struct Regularity {
     /// The reads that no write explains, as indexes of the events in which they were requested, in ascending order.
     pub stale: Vec<usize>,
     /// Why the first of them is stale, and the index of the event that shows it.
-    evidence: Option<(String, usize)>,
+    evidence: Option<(Evidence, usize)>,
 }
 
 impl Regularity {
@@ -61,7 +62,7 @@ impl Regularity {
         let Some((why, last)) = self.evidence else { return Ok(()) };
         let (stale, reads) = (self.stale.len(), self.reads);
         let others = if stale > 1 { format!("; {stale} of {reads} reads are stale") } else { String::new() };
-        Err(Failure::Violated(why + &others, last))
+        Err(Failure::Refuted(phrase!("{why}{others}"), last))
     }
 }
 
@@ -176,7 +177,7 @@ fn evidence_of(
     value: Option<Element>,
     writes: &Writes,
     last: Option<Write>,
-) -> String {
+) -> Evidence {
     let (request, key) = (history[call].request, history[call].op.key());
     let read = format!("{request} read {} from {key}", value.map_or("nothing".to_owned(), |value| value.to_string()));
     let writer = |write: &Write| history[write.call].request;
@@ -190,12 +191,21 @@ fn evidence_of(
     let later = of_value.first().filter(|_| value.is_some());
     match (before, later, last) {
         (Some(write), _, Some(last)) => {
-            format!("{read}, but {} before the read began; the old value is from {}", done(&last), writer(write))
+            evidence!(
+                "stale-read",
+                "{read}, but {} before the read began; the old value is from {}",
+                done(&last),
+                writer(write)
+            )
         }
         (Some(_), _, None) => unreachable!("a write that nothing overwrote explains the read"),
-        (None, Some(write), _) => format!("{read}, but {} began to write that only later", writer(write)),
-        (None, None, Some(last)) if value.is_none() => format!("{read}, but {} before the read began", done(&last)),
-        (None, None, _) => format!("{read}, but no client has written that value"),
+        (None, Some(write), _) => {
+            evidence!("stale-read", "{read}, but {} began to write that only later", writer(write))
+        }
+        (None, None, Some(last)) if value.is_none() => {
+            evidence!("stale-read", "{read}, but {} before the read began", done(&last))
+        }
+        (None, None, _) => evidence!("stale-read", "{read}, but no client has written that value"),
     }
 }
 
@@ -263,7 +273,7 @@ mod tests {
         for stale in [&[1][..], &[]] {
             let judged = regular(&history(&with(stale)));
             assert_eq!((judged.reads, judged.stale.as_slice()), (1, &[4][..]));
-            let Err(Failure::Violated(evidence, 5)) = judged.verdict() else { panic!("{stale:?} is stale") };
+            let Err(Failure::Refuted(evidence, 5)) = judged.verdict() else { panic!("{stale:?} is stale") };
             assert!(evidence.contains("had written 2 before the read began"), "{evidence}");
         }
         assert!(!is_regular(&with(&[3])), "nobody wrote that");
@@ -281,7 +291,7 @@ mod tests {
         let later = [(2, get, None), (2, get, read(&[1])), (0, put(1), None), (0, put(1), written())];
         assert!(!is_regular(&later), "a read knows no future");
         let first = [(1, put(2), None), (1, put(2), written())];
-        let Err(Failure::Violated(evidence, _)) = regular(&history(&[&first[..], &later].concat())).verdict() else {
+        let Err(Failure::Refuted(evidence, _)) = regular(&history(&[&first[..], &later].concat())).verdict() else {
             panic!("neither beside another write")
         };
         assert!(evidence.contains("began to write that only later"), "{evidence}");

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use splitbrain_core::node::external::LogLine;
 use splitbrain_core::node::{Digest, NodeId, RequestId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::{FactShape, fact};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
 use splitbrain_host::assertions::Assertion;
@@ -16,9 +17,9 @@ pub enum Fact {
     /// An assertion has been declared or evaluated. `details` is set if it is violated.
     Asserted { name: String, is_true: bool, must_occur: bool, details: Option<String> },
     /// The program has ended or exceeded a limit. It may end after an error of its disk.
-    Ended { how: String, is_allowed: bool },
+    Ended { how: Evidence, is_allowed: bool },
     /// The program has broken a rule of Maelstrom's protocol.
-    Malformed { how: String },
+    Malformed { how: Evidence },
     /// The program has found this on its disk when it started. The entries begin at index `first`.
     Recovered { term: Term, vote: Option<NodeId>, first: Index, entries: Vec<Entry> },
     #[serde(untagged)]

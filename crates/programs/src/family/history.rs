@@ -9,6 +9,7 @@ use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 use splitbrain_consistency::transactions::Model;
 use splitbrain_consistency::workloads::{Options, Workload as Checker};
 use splitbrain_core::percentile;
+use splitbrain_core::spec::evidence::{evidence, phrase};
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::Event;
 use splitbrain_core::spec::history_check::HistoryCheck;
@@ -96,7 +97,7 @@ pub fn counted(events: &Events, config: &serde_json::Value) -> Vec<(&'static str
 
 fn echo(history: &History) -> Result<Found, BadLine> {
     let wrong = history.operations.iter().position(|one| one.result().is_some_and(|heard| *heard != one.asked));
-    Ok(wrong.map_or(Found::Nothing, |wrong| Found::Anomaly("an echo differs from its request".to_owned(), vec![wrong])))
+    Ok(wrong.map_or(Found::Nothing, |wrong| Found::Anomaly(phrase!("an echo differs from its request"), vec![wrong])))
 }
 
 fn workload(history: &History, checker: Checker) -> Result<Found, BadLine> {
@@ -108,7 +109,7 @@ fn linearizable(history: &History) -> Result<Found, BadLine> {
         Verdict::Holds => Found::Nothing,
         Verdict::Undecided(keys) => Found::Undecided(format!("linearizability is undecided for {}", keys.join(", "))),
         Verdict::Violated(evidence) => Found::Anomaly(
-            "no order of these operations agrees with their results".to_owned(),
+            evidence!("no-order", "no order of these operations agrees with their results"),
             evidence.conflicting.iter().map(|operation| *operation as usize).collect(),
         ),
     })

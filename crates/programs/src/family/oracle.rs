@@ -3,6 +3,7 @@
 use super::{Body, Fact, Maelstrom, Request, schema, short};
 use crate::config::{Config, Workload};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::{evidence, phrase};
 use splitbrain_core::spec::family::{FamilySpec, Invariant, invariant};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_config};
 use splitbrain_core::spec::sometimes::Sometimes;
@@ -76,11 +77,17 @@ impl<const LOG: bool> Oracle<Maelstrom<LOG>> for Checks {
             }
             Observed::Answered(node, id, Outcome::Done(reply)) => {
                 let Some(request) = self.requests.get(&id) else { return };
-                let wrong = |expected| format!("{node} sends a wrong reply: `{reply}` to `{request}` lacks {expected}");
+                let wrong = |expected: String| {
+                    evidence!("wrong-reply", "{node} sends a wrong reply: `{reply}` to `{request}` lacks {expected}")
+                };
                 let mut result = request.accepts(reply).map_err(wrong);
                 if let (Some(workload), Ok(())) = (self.strict, &result) {
-                    let wrong = |why| {
-                        format!("{node} sends a wrong reply: `{}` to `{request}` {why}", short(&reply.to_string()))
+                    let wrong = |why: String| {
+                        evidence!(
+                            "wrong-reply",
+                            "{node} sends a wrong reply: `{}` to `{request}` {why}",
+                            short(&reply.to_string())
+                        )
                     };
                     result = schema::check(workload, reply).map_err(wrong);
                     expect_success(&mut self.sometimes, request, Some(reply));
@@ -122,15 +129,17 @@ impl Checks {
                 if *must_occur {
                     self.sometimes.note(name, *is_true);
                 }
-                let wrong = details.as_ref().map(|details| format!("{node} fails the assertion \"{name}\"{details}"));
+                let wrong = details
+                    .as_ref()
+                    .map(|details| evidence!(name.clone(), "{node} fails the assertion \"{name}\"{details}"));
                 results.check(self.first + ASSERTIONS, wrong.map_or(Ok(()), Err));
             }
             Fact::Ended { how, is_allowed } => {
                 self.log.observe(&Observed::Crashed(node), results);
                 results
-                    .check(self.first + KEEPS_RUNNING, if *is_allowed { Ok(()) } else { Err(format!("{node} {how}")) });
+                    .check(self.first + KEEPS_RUNNING, if *is_allowed { Ok(()) } else { Err(phrase!("{node} {how}")) });
             }
-            Fact::Malformed { how } => results.check(self.first + FOLLOWS_PROTOCOL, Err(format!("{node} {how}"))),
+            Fact::Malformed { how } => results.check(self.first + FOLLOWS_PROTOCOL, Err(phrase!("{node} {how}"))),
             Fact::Unsupported { why } => results.give_up(format!("{node} {why}")),
             Fact::Recovered { term, vote, first, entries } => {
                 self.recover_vote(node, *term, *vote, results);
@@ -158,7 +167,7 @@ impl Checks {
     fn recover_vote(&mut self, node: NodeId, term: Term, vote: Option<NodeId>, results: &mut CheckResults) {
         self.log_fact(node, LogFact::TermAdopted { term }, results);
         let lost = self.reported[node.index()].vote.filter(|(of, _)| *of >= term && vote.is_none());
-        let lost = lost.map(|(term, candidate)| format!("{node} has forgotten its vote for {candidate} in {term}"));
+        let lost = lost.map(|(term, candidate)| phrase!("{node} has forgotten its vote for {candidate} in {term}"));
         results.check(self.first + VOTE_RECOVERED, lost.map_or(Ok(()), Err));
         if let Some(candidate) = vote {
             self.log_fact(node, LogFact::Voted { term, candidate }, results);

@@ -15,6 +15,7 @@ use splitbrain_core::node::external::{Event, LogKind, LogLine};
 use splitbrain_core::node::{
     Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
 };
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_host::clock::Clock;
 use splitbrain_host::disk;
 use std::fmt;
@@ -93,7 +94,7 @@ impl<const LOG: bool, R: Runtime> Host<LOG, R> {
         [Timer::Start, Timer::Wake, Timer::Sleep, Timer::Resend, Timer::Init]
             .into_iter()
             .for_each(|timer| cx.cancel_timer(timer));
-        cx.fact(Fact::Ended { how: "is killed".to_owned(), is_allowed: true });
+        cx.fact(Fact::Ended { how: phrase!("is killed"), is_allowed: true });
     }
 
     /// Only a host with the supervisor has the command `inspect`.

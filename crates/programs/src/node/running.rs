@@ -11,8 +11,10 @@ use crate::process::{Output, Process, Wait, Wake};
 use serde_json::{Value, json};
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_host::clock::Clock;
 use splitbrain_host::log::Log;
+use splitbrain_host::log::with_log;
 use splitbrain_host::syncs::Syncs;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -112,7 +114,9 @@ impl Running {
     pub fn end_patience<H: Hosting>(&self, cx: &mut Context<H>) {
         if let Some(kind) = self.unanswered {
             let expected = format!("expected `{kind}_ok` on standard output, with a newline and flushed");
-            cx.fact(Fact::Malformed { how: format!("does not answer `{kind}` within {INIT_TIMEOUT}: {expected}") });
+            cx.fact(Fact::Malformed {
+                how: evidence!("silent", "does not answer `{kind}` within {INIT_TIMEOUT}: {expected}"),
+            });
         }
     }
 
@@ -201,7 +205,7 @@ impl Running {
         }
         for round in 1.. {
             let (mut outputs, wait) = self.process.resume(self.clock.monotonic(cx), wake);
-            let spins = || Wait::Killed("asks `sim-clock` again and again without waiting".to_owned());
+            let spins = || Wait::Killed(evidence!("spin", "asks `sim-clock` again and again without waiting"));
             self.wait = if round < ROUNDS_MAX { wait } else { spins() };
             if matches!(self.wait, Wait::Killed(_)) {
                 outputs.retain(|output| matches!(output, Output::Log(_)));
@@ -224,14 +228,14 @@ impl Running {
             }
             Wait::Input(None) if !self.has_printed && self.thread_syncs.is_empty() => {
                 let how = "does not answer `init`: expected `init_ok` on standard output, with a newline and flushed";
-                cx.fact(Fact::Malformed { how: how.to_owned() });
+                cx.fact(Fact::Malformed { how: evidence!("silent", "{how}") });
             }
             Wait::Input(None) | Wait::Space => {}
             Wait::Sync(..) if self.syncs == (cx.now(), SYNCS_MAX) => cx.set_timer(Timer::Wake, Nanos::from_millis(1)),
             Wait::Sync(..) => self.sync(cx),
             Wait::Ended(how) | Wait::Killed(how) => {
                 let is_allowed = self.disk_has_failed && matches!(self.wait, Wait::Ended(_));
-                cx.fact(Fact::Ended { how: format!("{how}{}", excerpt(&self.log)), is_allowed });
+                cx.fact(Fact::Ended { how: with_log(how, &excerpt(&self.log)), is_allowed });
             }
             Wait::Unsupported(why) => cx.fact(Fact::Unsupported { why: format!("{why}{}", excerpt(&self.log)) }),
         }
@@ -242,7 +246,7 @@ impl Running {
             Output::Line(line) => {
                 self.has_printed = true;
                 if let Err(why) = self.interpret(&line, cx) {
-                    cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
+                    cx.fact(Fact::Malformed { how: evidence!("bad-line", "{why}; it wrote `{}`", short(&line)) });
                 }
             }
             Output::Crashed(lines) => lines.into_iter().for_each(|line| cx.log_as(line.kind, || line.text)),
@@ -252,7 +256,7 @@ impl Running {
             }
             Output::Assertion(line) => {
                 if let Err(why) = self.interpret_assertion(&line, cx) {
-                    cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
+                    cx.fact(Fact::Malformed { how: evidence!("bad-line", "{why}; it wrote `{}`", short(&line)) });
                 }
             }
             Output::Called(call) => cx.log(|| call),

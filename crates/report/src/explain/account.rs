@@ -7,6 +7,7 @@ use crate::text::table::number;
 use crate::text::vocabulary::Vocabulary;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, PlantedBug};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::pattern::times;
 use splitbrain_core::spec::story::Sentence;
 use splitbrain_engine::observe::story::{Disruption, Story};
@@ -134,11 +135,14 @@ impl Account {
 
         let has_times =
             story.iter().filter_map(|line| line.at).any(|at| at.time > Nanos::ZERO || at.step == BETWEEN_STEPS);
-        let renumbered = |text: &str| self.rows.as_ref().map_or_else(|| text.to_owned(), |rows| rows.in_story(text));
+        let renumbered = |text: &Evidence| match &self.rows {
+            Some(rows) => self.vocabulary.spell(&rows.renumbered(text)),
+            None => self.vocabulary.spell(text),
+        };
         let line = |Sentence { at, text, .. }: &Sentence| match at {
             Some(at) if has_times && at.time == Nanos::ZERO => format!("{:<7} {}", "0s", self.vocabulary.spell(text)),
             Some(at) if has_times => format!("{:<7} {}", at.time.rounded(), self.vocabulary.spell(text)),
-            Some(at) => format!("{:<7} {}", renumbered(&at.to_string()), renumbered(&self.vocabulary.spell(text))),
+            Some(at) => format!("{:<7} {}", renumbered(&phrase!("{at}")), renumbered(text)),
             None => self.vocabulary.spell(text),
         };
         let mut lines: Vec<String> = story.iter().map(line).collect();

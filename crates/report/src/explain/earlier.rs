@@ -16,7 +16,8 @@ const ENOUGH: usize = 3;
 /// Returns the earlier facts about the same things as the evidence of a violation, with their steps and nodes. The
 /// latest ones come last.
 pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String> {
-    let named = identifiers(&violation.evidence);
+    let names = violation.evidence.names();
+    let named: SortedSet<&str> = names.iter().flat_map(|name| identifiers_in_order(name)).collect();
     let score = |line: &Line, text: &str| -> usize {
         let mut about = identifiers(text);
         let node = line.node.map(|node| node.to_string());
@@ -106,7 +107,7 @@ mod tests {
         };
         let mut recording = Recording::default();
         recording.lines = facts.iter().map(line).collect();
-        let (evidence, node) = (evidence.to_owned(), Some(NodeId::new(node)));
+        let (evidence, node) = (evidence.into(), Some(NodeId::new(node)));
         steps(&recording, &Violation { invariant: "x", evidence, step, time: Nanos(step), node })
     }
 

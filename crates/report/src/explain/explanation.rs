@@ -1,12 +1,12 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
-use crate::explain::happened_before::{lines_of, names_in, story, story_until};
+use crate::explain::happened_before::{lines_of, story, story_until};
 use crate::explain::repeats::{cycle, is_fault, kind_of, kinds, turning_points, without_repeats};
 use crate::text::trace;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_engine::observe::checks::Violation;
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::{Expect, Finished, Runnable, broken_bounds};
 use splitbrain_search::shrink::{Needed, needed_steps};
@@ -94,14 +94,10 @@ impl Explanation {
 
         let kinds = kinds(&lines[..end]);
         let cycle = cycle(&lines[..end], &kinds, since);
-        // A reason such as "n4 keeps a copy" begins with the node that has left something undone.
-        let suspect = match &finished.summary.ending {
-            Ending::Stalled(reasons) => reasons.first().and_then(|reason| reason.split(' ').next()?.parse().ok()),
-            _ => None,
-        };
+        let suspects = suspects(&finished.summary.ending);
         // The cycle tells the last steps of its kinds.
         let first = cycle.first().copied().unwrap_or(end);
-        let is_suspect = |line: &Line| suspect.is_some() && line.node == suspect;
+        let is_suspect = |line: &Line| line.node.is_some_and(|node| suspects.contains(&node));
         let steps = without_repeats(&lines[..first], &kinds, &is_suspect, &cycle);
         Explanation { steps, cycle: Some(cycle) }
     }
@@ -119,9 +115,8 @@ impl Explanation {
         let fault = lines.iter().find(|line| line.time > Nanos::ZERO && is_fault(&line.what));
         let is_earlier = |line: &Line| fault.is_some_and(|fault| line.time < fault.time);
 
-        let is_request = |name: &str| name.parse::<RequestId>().is_ok();
         let of_requests = match &summary.ending {
-            Ending::Violated(it) if names_in(&it.evidence).any(is_request) => story_until(recording, end, &it.evidence),
+            Ending::Violated(it) if !it.evidence.requests().is_empty() => story_until(recording, end, &it.evidence),
             _ => story(recording),
         };
         let last = without_repeats(lines, &kinds(lines), &is_earlier, &[]);
@@ -184,6 +179,16 @@ pub fn abridged<'r>(lines: &[&'r Line], suspects: &[u64], most: usize) -> Vec<&'
         }
     }
     kept.into_iter().flat_map(|place| steps[place]).copied().collect()
+}
+
+/// Returns the nodes that have left something undone in a stall, such as one that keeps a copy.
+fn suspects(ending: &Ending) -> SortedSet<NodeId> {
+    let Ending::Stalled(reasons) = ending else { return SortedSet::new() };
+    match reasons.first() {
+        // Nodes that are gone are not to blame, and a client may wait at any node.
+        Some(reason) if reason.kind() != TOO_FEW && reason.requests().is_empty() => reason.nodes(),
+        _ => SortedSet::new(),
+    }
 }
 
 /// Returns the story of a violation that only the whole history shows.

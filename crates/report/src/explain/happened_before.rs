@@ -8,6 +8,7 @@ use crate::explain::lost_bytes::destructions;
 use crate::text::trace;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, names_in};
 use splitbrain_engine::observe::trace::{Line, MessageName, Recording, TraceEvent};
 use std::collections::BTreeSet;
 
@@ -45,10 +46,10 @@ pub fn story(recording: &Recording) -> Vec<usize> {
 }
 
 /// Does the same for the lines before `end`. A check of the whole history has no line of its own.
-pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &str) -> Vec<usize> {
+pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &Evidence) -> Vec<usize> {
     let lines = &recording.lines;
-    let mut steps: SortedMap<&str, Vec<usize>> =
-        names_of_evidence(evidence).iter().map(|name| (*name, Vec::new())).collect();
+    let names = names_of_evidence(evidence);
+    let mut steps: SortedMap<&str, Vec<usize>> = names.iter().map(|name| (name.as_str(), Vec::new())).collect();
     let (mut begin, mut turns) = (0, Vec::new());
     for (number, line) in lines[..end].iter().enumerate() {
         if trace::begins_step(&line.what) {
@@ -97,9 +98,10 @@ pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &str) -> 
 }
 
 /// Returns the terms, requests and values that the violation mentions.
-pub(crate) fn names_of_evidence(evidence: &str) -> SortedSet<&str> {
-    let is_name = |word: &&str| word.contains(|c: char| c.is_ascii_digit()) && word.parse::<NodeId>().is_err();
-    names_in(evidence).filter(is_name).collect()
+pub(crate) fn names_of_evidence(evidence: &Evidence) -> SortedSet<String> {
+    let mut names = evidence.names();
+    names.retain(|name| name.contains(|c: char| c.is_ascii_digit()) && name.parse::<NodeId>().is_err());
+    names
 }
 
 /// Returns the lines that begin the steps in which a fault has struck their own node, each with the line of that fault.
@@ -114,8 +116,8 @@ fn strikes(lines: &[Line]) -> Vec<[usize; 2]> {
 }
 
 /// Returns the first and the last of many steps, at the nodes that the evidence names if it names any of theirs.
-fn samples(lines: &[Line], mut steps: Vec<usize>, evidence: &str) -> Vec<usize> {
-    let nodes: SortedSet<NodeId> = names_in(evidence).filter_map(|word| word.parse().ok()).collect();
+fn samples(lines: &[Line], mut steps: Vec<usize>, evidence: &Evidence) -> Vec<usize> {
+    let nodes = evidence.nodes();
     let is_named = |step: &usize| lines[*step].node.is_some_and(|node| nodes.contains(&node));
     if steps.iter().any(is_named) {
         steps.retain(is_named);
@@ -145,12 +147,6 @@ pub(crate) fn changes_of_role(recording: &Recording) -> Vec<usize> {
     changes
 }
 
-/// Returns the names, numbers and words in a text.
-pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
-    let words = text.split(|c: char| !c.is_alphanumeric() && !"#-_.".contains(c));
-    words.map(|word| word.trim_end_matches('.')).filter(|word| !word.is_empty())
-}
-
 /// Returns the lines of the trace that could have caused the violation, in order. Returns `None` if there is none.
 pub fn causes(recording: &Recording) -> Option<Vec<&Line>> {
     let lines = &recording.lines;
@@ -158,7 +154,7 @@ pub fn causes(recording: &Recording) -> Option<Vec<&Line>> {
     let TraceEvent::Violated { evidence, .. } = &lines[place].what else { return None };
     let mut past = Past::default();
     // The evidence names all nodes that take part, such as two leaders of the same term.
-    past.nodes.extend(evidence.split(|c: char| !c.is_alphanumeric()).filter_map(|word| word.parse::<NodeId>().ok()));
+    past.nodes.extend(evidence.nodes());
     past.nodes.extend(lines[..place].iter().rev().find_map(|line| line.node));
     let mut chosen = vec![&lines[place]];
     for line in lines[..place].iter().rev() {
@@ -255,7 +251,7 @@ mod tests {
         add(4, 1, fired("Idle"));
         add(5, 1, delivered(0, 1));
         add(5, 1, TraceEvent::Fact { fact: "Wrong".to_owned(), leads: None });
-        add(5, 1, TraceEvent::Violated { invariant: "x", evidence: "n2 is wrong".to_owned() });
+        add(5, 1, TraceEvent::Violated { invariant: "x", evidence: "n2 is wrong".into() });
         let found: Vec<String> = causes(&recording).unwrap().into_iter().map(entry).collect();
         let expected = [
             "n1 early timer fires",
@@ -287,7 +283,7 @@ mod tests {
         recording.add(Nanos(54), 54, NodeId::new(0), TraceEvent::Started);
         recording.add(Nanos(54), 54, NodeId::new(0), fact("Voted { term: t1, entry: i7 }"));
         recording.add(Nanos(55), 55, NodeId::new(0), TraceEvent::Fired { timer: "Tick".to_owned() });
-        let evidence = "n1 voted twice in t1 for i70".to_owned();
+        let evidence = "n1 voted twice in t1 for i70".into();
         recording.add(Nanos(55), 55, NodeId::new(0), TraceEvent::Violated { invariant: "x", evidence });
         let steps: Vec<u64> = story(&recording).into_iter().map(|line| recording.lines[line].step).collect();
         assert_eq!(steps, [51, 53, 55]);

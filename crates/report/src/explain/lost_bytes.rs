@@ -3,12 +3,13 @@
 //! Nobody knows how a program encodes a value. But what it stores of a write, it stores before the answer. So this
 //! follows all bytes that a node has written between the request and the answer.
 
-use crate::explain::happened_before::{names_in, names_of_evidence};
+use crate::explain::happened_before::names_of_evidence;
 use crate::text::trace;
 use splitbrain_core::node::external::{FileChange, FileEffect};
 use splitbrain_core::node::failpoints::ObservedCall;
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, names_in};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use std::ops::Range;
 
@@ -67,7 +68,7 @@ impl Extent<'_> {
 }
 
 /// Returns the suspects in their order. There are none unless the evidence names an operation that has stored bytes.
-pub fn destructions<'r>(recording: &'r Recording, evidence: &str) -> Vec<Destruction<'r>> {
+pub fn destructions<'r>(recording: &'r Recording, evidence: &Evidence) -> Vec<Destruction<'r>> {
     let mut by_node: SortedMap<NodeId, Vec<&(usize, FileChange)>> = SortedMap::new();
     for change @ (line, _) in &recording.file_changes {
         recording.lines[*line].node.into_iter().for_each(|node| by_node.entry(node).or_default().push(change));
@@ -98,14 +99,14 @@ pub fn destructions<'r>(recording: &'r Recording, evidence: &str) -> Vec<Destruc
     all
 }
 
-fn named_operations(lines: &[Line], evidence: &str) -> Vec<Operation> {
+fn named_operations(lines: &[Line], evidence: &Evidence) -> Vec<Operation> {
     let names = names_of_evidence(evidence);
     let mut by_name: SortedMap<&str, Vec<(usize, RequestId)>> = SortedMap::new();
     for (index, line) in lines.iter().enumerate() {
         let TraceEvent::Begun { request, op } = &line.what else { continue };
         let words = format!("{request} {op}");
         for name in names.iter().filter(|name| names_in(&words).any(|word| word == **name)) {
-            by_name.entry(*name).or_default().push((index, *request));
+            by_name.entry(name.as_str()).or_default().push((index, *request));
         }
     }
 

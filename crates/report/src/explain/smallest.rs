@@ -76,7 +76,7 @@ impl Smallest {
             file,
             steps,
             reason,
-            evidence,
+            evidence: evidence.to_string(),
             is_minimal: false,
             meaning: None,
             told: None,
@@ -131,7 +131,7 @@ impl Shrunk {
         let mut sheet = Sheet::new(verbose);
         let Smallest { evidence, told, .. } = &self.smallest;
         let answer = told.as_ref().map_or(evidence, |told| &told.answer.0);
-        sheet.add("shrunk", (*evidence != self.failed.evidence).then(|| answer.clone()));
+        sheet.add("shrunk", (*evidence != *self.failed.evidence).then(|| answer.clone()));
         body(&mut sheet, &self.failed, &self.smallest);
         sheet.text()
     }
@@ -321,8 +321,8 @@ fn told(ready: &dyn Runnable, check: &str, is_scenario: bool) -> Option<Told> {
         false => Explanation::by_all_steps(finished.recording.as_ref()?),
     };
     let steps = Steps::of_failure(ready, seed, &finished, &explanation);
-    let (answer, reasons) = failure(&finished, &Vocabulary::of(&ready.harness()));
-    let answer = steps.numbers(finished.recording.as_ref()?).renumbered(&answer);
+    let rows = steps.numbers(finished.recording.as_ref()?);
+    let (answer, reasons) = failure(&finished, &Vocabulary::of(&ready.harness()), Some(&rows));
     Some(Told { answer: (answer, reasons), explanation, steps })
 }
 

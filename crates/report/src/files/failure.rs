@@ -24,6 +24,9 @@ pub struct FailureFile {
     pub id: String,
     /// The check that failed, or `stalled`.
     pub check: String,
+    /// The way in which it failed. The files of earlier releases lack this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<String>,
     /// What was observed.
     pub evidence: String,
     /// The seed of the run.
@@ -78,6 +81,7 @@ impl FailureFile {
             engine: ENGINE.to_owned(),
             id: id.to_owned(),
             check: reason.check.clone(),
+            kind: Some(reason.kind.clone()),
             evidence: evidence.to_owned(),
             seed: Seed(seed),
             steps,

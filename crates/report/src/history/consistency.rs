@@ -40,10 +40,10 @@ pub fn strict_serializable(transactions: u64, verdict: Result<(), Failure>) -> C
 
 /// Reports a verdict whose evidence is a sentence. `checked` says what was checked, such as `5 reads`.
 fn sentence(model: &str, checked: &str, verdict: Result<(), Failure>) -> Checked {
-    let (kind, text, evidence) = match verdict {
+    let (kind, text, evidence) = match verdict.map_err(Failure::into_violation) {
         Ok(()) => (VerdictKind::Pass, "holds".to_owned(), None),
-        Err(Failure::Violated(why, _)) => (VerdictKind::Violated, format!("violated\n  {why}"), Some(why)),
-        Err(Failure::Undecided(why)) => (VerdictKind::Undecided, format!("undecided: {why}"), None),
+        Err(Ok((why, _))) => (VerdictKind::Violated, format!("violated\n  {why}"), Some(why)),
+        Err(Err(why)) => (VerdictKind::Undecided, format!("undecided: {why}"), None),
     };
     let text = format!("{model} ({checked}): {text}");
     let json = json!({ "consistency": model, "verdict": kind, "evidence": evidence });

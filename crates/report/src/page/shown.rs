@@ -58,9 +58,9 @@ pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, entry: 
     let check = failed_check(&finished.summary, &scenario.file.expect).unwrap_or_default();
     let (headline, reasons) = match &finished.summary.ending {
         Ending::Violated(violation) => {
-            (steps.numbers(recording).renumbered(&vocabulary.spell(&violation.evidence)), Vec::new())
+            (vocabulary.spell(&steps.numbers(recording).renumbered(&violation.evidence)), Vec::new())
         }
-        _ => failure(finished, &vocabulary),
+        _ => failure(finished, &vocabulary, None),
     };
     let bugs = SortedSet::from_iter(steps.rows.iter().flat_map(|row| &row.bugs));
     let bugs = Vec::from_iter(bugs.into_iter().map(|bug| described(bug, entry.map_or(&[], |entry| entry.bugs))));

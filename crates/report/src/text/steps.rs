@@ -7,7 +7,6 @@ pub use numbers::RowNumbers;
 
 use crate::explain::correction::correction;
 use crate::explain::explanation::{Explanation, failed_check};
-use crate::explain::happened_before::names_in;
 use crate::explain::repeats::is_fault;
 use crate::text::told::{Event, Teller, ToldStep, in_a_row, is_loss, is_step, shortened};
 use crate::text::trace;
@@ -87,8 +86,10 @@ impl Steps {
         let teller = Teller::of(recording, &vocabulary);
         let mut steps = Steps::of(&teller, explanation, file.nodes);
 
-        let evidence = if let Ending::Violated(it) = &finished.summary.ending { it.evidence.as_str() } else { "" };
-        let requests = SortedSet::from_iter(names_in(evidence).filter_map(|name| name.parse::<RequestId>().ok()));
+        let requests = match &finished.summary.ending {
+            Ending::Violated(violation) => violation.evidence.requests(),
+            _ => SortedSet::new(),
+        };
         if let Some(check) = failed_check(&finished.summary, &file.expect) {
             steps.mark_violation(&teller, check, &requests);
         }

@@ -1,6 +1,7 @@
 //! The checks of what clients saw. They run once, at the end of a run.
 
 use crate::protocol::erased::ProtocolType;
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::history_check::{Checked, Failure};
 use splitbrain_engine::erased::AnyHistory;
 use splitbrain_engine::observe::checks::Violation;
@@ -38,9 +39,9 @@ pub(crate) fn check_stronger(
     if summary.ending != Ending::Completed || summary.settled.is_none() || !summary.not_guaranteed.contains(&name) {
         return;
     }
-    let evidence = match checker(place).verdict {
-        Err(Failure::Violated(evidence, _)) => Some(evidence),
-        Ok(()) | Err(Failure::Undecided(_)) => None,
+    let evidence = match checker(place).verdict.map_err(Failure::into_violation) {
+        Err(Ok((evidence, _))) => Some(evidence.to_string()),
+        Ok(()) | Err(Err(_)) => None,
     };
     summary.not_guaranteed.retain(|other| *other != name);
     summary.stronger = Some((name, evidence));
@@ -49,21 +50,21 @@ pub(crate) fn check_stronger(
 fn note(checked: Checked, invariant: &'static str, summary: &mut Summary, history: &AnyHistory, may_stall: bool) {
     let Checked { count, verdict } = checked;
     summary.checked.push((invariant, count));
-    match verdict {
-        Ok(()) => {}
-        Err(Failure::Violated(evidence, last)) => {
+    let Err(failure) = verdict else { return };
+    match failure.into_violation() {
+        Ok((evidence, last)) => {
             let time = history.time_of(last);
             let evidence = match DiskLoss::sentence(&summary.disk_losses) {
-                Some(losses) => format!("{evidence}; {losses}"),
+                Some(losses) => phrase!("{evidence}; {losses}"),
                 None => evidence,
             };
             let step = summary.last_step();
             summary.ending = Ending::Violated(Violation { invariant, evidence, step, time, node: None });
         }
         // An unexpected stall is the more serious result.
-        Err(Failure::Undecided(_)) if matches!(summary.ending, Ending::Stalled(_)) && !may_stall => {}
+        Err(_) if matches!(summary.ending, Ending::Stalled(_)) && !may_stall => {}
         // What has cut the run short is also why its history proves nothing.
-        Err(Failure::Undecided(_)) if matches!(summary.ending, Ending::Undecided(_)) => {}
-        Err(Failure::Undecided(why)) => summary.ending = Ending::Undecided(why),
+        Err(_) if matches!(summary.ending, Ending::Undecided(_)) => {}
+        Err(why) => summary.ending = Ending::Undecided(why),
     }
 }

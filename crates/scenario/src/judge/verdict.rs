@@ -4,6 +4,7 @@ use crate::file::expect::Expect;
 use crate::judge::vacuous;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use std::fmt;
@@ -103,7 +104,7 @@ impl Verdict {
             (Ok(met), _) => met,
             // The scenario expects a broken limit, so no invariant has to be violated.
             (Err(_), Some(_)) if let Ending::Stalled(reasons) = &summary.ending => {
-                return Verdict::new(VerdictKind::Stalled, reasons.iter().cloned());
+                return Verdict::new(VerdictKind::Stalled, reasons.iter().map(Evidence::to_string));
             }
             (Err(verdict), Some((key, why))) if verdict.unmet == Some("violates") => {
                 Some(format!("{key} was broken, as expected: {why}"))
@@ -116,7 +117,7 @@ impl Verdict {
             }
         };
         if let Some((key, why)) = broken.iter().find(|(key, _)| expect.violates.as_deref() != Some(key)) {
-            return Verdict::unmet(key, [why.clone()]);
+            return Verdict::unmet(key, [why.to_string()]);
         }
         let unreached = vacuous::unreached(summary, expect);
         let unmet = (!unreached.is_empty()).then_some("reaches");
@@ -133,7 +134,7 @@ impl Verdict {
     fn on_ending(ending: &Ending, expect: &Expect) -> Result<Option<String>, Verdict> {
         Err(match (ending, &expect.violates, &expect.stalls) {
             (Ending::Unplayable(why), ..) => Verdict::new(VerdictKind::Unplayable, [why.to_string()]),
-            (Ending::Undecided(why), ..) => Verdict::new(VerdictKind::Undecided, [why.clone()]),
+            (Ending::Undecided(why), ..) => Verdict::new(VerdictKind::Undecided, [why.to_string()]),
             (Ending::Violated(violation), Some(expected), _) if violation.invariant == expected => {
                 return Ok(Some(format!("{expected} was violated, as expected")));
             }
@@ -149,14 +150,16 @@ impl Verdict {
                     return Ok(Some(format!("stalled, as expected: {reason}")));
                 }
                 let missing = format!("stalled, but no reason contains `{expected}`:");
-                Verdict::unmet("stalls", [missing].into_iter().chain(reasons.iter().cloned()))
+                Verdict::unmet("stalls", [missing].into_iter().chain(reasons.iter().map(Evidence::to_string)))
             }
             // Has the same key as a run without a violation, because neither shows the expected one.
             (Ending::Stalled(reasons), Some(expected), _) => {
                 let missing = format!("expected a violation of {expected}, but the run stalled:");
-                Verdict::unmet("violates", [missing].into_iter().chain(reasons.iter().cloned()))
+                Verdict::unmet("violates", [missing].into_iter().chain(reasons.iter().map(Evidence::to_string)))
             }
-            (Ending::Stalled(reasons), None, None) => Verdict::new(VerdictKind::Stalled, reasons.iter().cloned()),
+            (Ending::Stalled(reasons), None, None) => {
+                Verdict::new(VerdictKind::Stalled, reasons.iter().map(Evidence::to_string))
+            }
             (Ending::Completed, Some(expected), _) => {
                 let missing = format!("expected a violation of {expected}, found none");
                 Verdict::unmet("violates", [missing])
@@ -178,25 +181,28 @@ pub fn forbidden_fact(summary: &Summary, expect: &Expect) -> Option<String> {
 }
 
 /// Returns the limits that the run broke. Each has its key and a sentence about what was found.
-pub fn broken_bounds(summary: &Summary, expect: &Expect) -> Vec<(&'static str, String)> {
+pub fn broken_bounds(summary: &Summary, expect: &Expect) -> Vec<(&'static str, Evidence)> {
     let mut broken = Vec::new();
     let limits = expect.at_most.iter().zip(summary.watched.iter().skip(expect.reaches.len()));
     for (pattern, seen) in limits.filter(|(pattern, seen)| **seen > pattern.times) {
         let most = times(pattern.times);
-        broken.push(("at-most", format!("expected {} at most {most}, found {seen}", pattern.one())));
+        broken.push((
+            "at-most",
+            evidence!(pattern.one().to_string(), "expected {} at most {most}, found {seen}", pattern.one()),
+        ));
     }
     if let Some(blocked) = summary.blocked.filter(|blocked| blocked.done > 0) {
         let (begun, done) = (blocked.begun, blocked.done);
         broken.push((
             "blocks",
-            format!("{done} of {begun} operations completed, although the fault should have blocked them"),
+            phrase!("{done} of {begun} operations completed, although the fault should have blocked them"),
         ));
     }
     let mut time = |key, bound: Option<Nanos>, found: Option<(Nanos, String)>| {
         if let (Some(bound), Some((found, what))) = (bound, found)
             && found > bound
         {
-            broken.push((key, format!("{what} {}; the limit is {bound}", found.rounded())));
+            broken.push((key, phrase!("{what} {}; the limit is {bound}", found.rounded())));
         }
     };
     let leaderless =
@@ -216,19 +222,19 @@ pub fn broken_bounds(summary: &Summary, expect: &Expect) -> Vec<(&'static str, S
         let longest = longest.rounded();
         broken.push((
             "in-doubt-at-least",
-            format!("expected a node in doubt for at least {bound}; the longest was {longest}"),
+            phrase!("expected a node in doubt for at least {bound}; the longest was {longest}"),
         ));
     }
     if let (Some(bound), Some(bumps)) = (expect.term_bumps_at_most, summary.term_bumps)
         && bumps > bound
     {
-        let why = format!("the highest term rose {bumps} times after the first election; the limit is {bound}");
+        let why = phrase!("the highest term rose {bumps} times after the first election; the limit is {bound}");
         broken.push(("term-bumps-at-most", why));
     }
     // What clients do beyond the workload, after the faults, says nothing about the time before.
     let done = summary.clients.done - summary.clients.after_faults;
     if let Some(bound) = expect.done_at_least.filter(|bound| done < *bound) {
-        broken.push(("done-at-least", format!("expected at least {bound} completed operations, found {done}")));
+        broken.push(("done-at-least", phrase!("expected at least {bound} completed operations, found {done}")));
     }
     broken
 }

@@ -16,6 +16,7 @@ use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, Transport, WorkloadConfig};
 use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
@@ -197,7 +198,7 @@ impl Prepared {
             && let Some(why) =
                 too_short(&*self.config, &self.scenario.file, &delays(&self.scenario.file, &self.network))
         {
-            violation.evidence += &format!("; {why}");
+            violation.evidence = phrase!("{}; {why}", violation.evidence);
         }
         judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
         let excused = self.allows_idle_faults().then(|| std::mem::take(&mut summary.faults));

@@ -1,5 +1,6 @@
 //! Tells failures of one check apart by what they need, so that a shallow bug hides no deeper one.
 
+use super::unnamed::{UNNAMED, form};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::FailpointAction;
@@ -99,19 +100,40 @@ impl fmt::Display for Cause {
 }
 
 /// A kind of failure.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct FailureKind {
-    /// The check, and the form of its evidence.
+    /// The check, and the kind of its evidence.
     pub reason: Reason,
     /// `None` if the reason says all that is known.
     pub cause: Option<Cause>,
+    /// The evidence of one such failure. It only serves to compare it with a file that has no kind.
+    pub sentence: String,
 }
 
 impl FailureKind {
+    /// Returns the kind of the failure in a file.
+    pub fn stored(check: &str, kind: Option<&str>, sentence: &str, cause: Option<Cause>) -> Self {
+        FailureKind { reason: Reason::new(check, kind.unwrap_or(UNNAMED)), cause, sentence: sentence.to_owned() }
+    }
+
+    /// Returns whether another failure violates the same check in the same way.
+    pub fn has_reason_of(&self, other: &FailureKind) -> bool {
+        if self.reason.kind != UNNAMED && other.reason.kind != UNNAMED {
+            return self.reason == other.reason;
+        }
+        let check = &self.reason.check;
+        *check == other.reason.check && form(check, &self.sentence) == form(check, &other.sentence)
+    }
+
+    /// Returns whether another failure has the same reason and the same cause.
+    pub fn is_same_as(&self, other: &FailureKind) -> bool {
+        self.has_reason_of(other) && self.cause == other.cause
+    }
+
     /// Returns whether another failure is of this kind.
     pub fn covers(&self, other: &FailureKind) -> bool {
         let causes = self.cause.as_ref().zip(other.cause.as_ref());
-        self.reason == other.reason && causes.is_none_or(|(own, other)| own.explains(other))
+        self.has_reason_of(other) && causes.is_none_or(|(own, other)| own.explains(other))
     }
 
     /// Returns whether another failure is of this kind, or the same loss as seen by another check.
@@ -126,7 +148,7 @@ impl FailureKind {
     /// Returns whether the faults of another failure can cause this one too, with evidence that looks the same.
     pub fn can_pass_for(&self, other: &FailureKind) -> bool {
         let anywhere = other.cause.clone().map(|cause| Cause { site: None, ..cause });
-        self.covers(&FailureKind { reason: other.reason.clone(), cause: anywhere })
+        self.covers(&FailureKind { cause: anywhere, ..other.clone() })
     }
 
     /// Returns the index of another failure whose bug could explain this one too. Only a fix can tell, so both stay.
@@ -145,7 +167,8 @@ mod tests {
     #[test]
     fn a_failure_points_to_a_later_one_with_a_milder_fault_or_to_an_earlier_one_with_its_cause() {
         let kind = |(check, fault, site): (&str, _, Option<&str>)| FailureKind {
-            reason: Reason { check: check.to_owned(), form: String::new() },
+            reason: Reason::new(check, ""),
+            sentence: String::new(),
             cause: Some(Cause { fault, site: site.map(str::to_owned), files: Vec::new(), restarts_all: false }),
         };
         let all = [
@@ -163,7 +186,8 @@ mod tests {
     #[test]
     fn a_known_loss_accounts_for_other_checks_but_for_no_milder_fault() {
         let kind = |check: &str, fault, restarts_all| FailureKind {
-            reason: Reason { check: check.to_owned(), form: String::new() },
+            reason: Reason::new(check, ""),
+            sentence: String::new(),
             cause: Some(Cause { fault, site: None, files: Vec::new(), restarts_all }),
         };
         let on_all = kind("writes-survive", Severity::PowerFailure, true);

@@ -10,6 +10,7 @@ use crate::branches::trunk::{Change, Trunk, keeps_past};
 use crate::shrink::Reason;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Feature, Nanos, Span, Stream};
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::Ending;
@@ -148,8 +149,8 @@ impl Strategy for Futures<'_> {
     fn run(&self, job: &Job, _: u64, _: &Hunt) -> Record<RunResult> {
         let drawn = self.draw(job);
         let finished = drawn.run(self.trunk.seed, false);
-        let reason = failed_check(&finished).map(|check| Reason { check: check.to_owned(), form: String::new() });
-        let failure = reason.map(|reason| (reason, finished.verdict.reasons.join("; ")));
+        let reason = failed_check(&finished).map(|check| Reason::new(check, ""));
+        let failure = reason.map(|reason| (reason, phrase!("{}", finished.verdict.reasons.join("; "))));
         job.record(self.plan(job.plan), &*drawn, failure, finished.summary)
     }
 }

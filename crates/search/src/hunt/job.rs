@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::node::actor::{Usage, Watcher};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::overrides::Redraw;
@@ -17,7 +18,7 @@ use splitbrain_scenario::exercised::{Signs, quiet_clients};
 use splitbrain_scenario::{Finished, Runnable, Twice};
 
 /// The reason of a failure, and its evidence.
-pub(super) type Failure = (Reason, String);
+pub(super) type Failure = (Reason, Evidence);
 
 /// A run: the scenario that a plan draws from a seed, and the times from which it draws everything anew.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -78,7 +79,7 @@ pub(super) struct RunResult {
     /// The planted bugs, each with whether it has acted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub bugs: Vec<(String, bool)>,
-    /// For a failure: the form of its evidence, as in [`Reason`], and the evidence itself.
+    /// For a failure: the kind of its evidence, and the sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub evidence: Option<(String, String)>,
     #[serde(default, skip_serializing_if = "Option::is_none", rename = "sighting")]
@@ -184,14 +185,15 @@ pub(super) fn usage_of(drawn: &dyn Runnable) -> Usage {
 }
 
 pub(super) fn kind_of(Record { failure, result, .. }: &Record<RunResult>) -> Option<FailureKind> {
-    let reason = Reason { check: failure.clone()?, form: result.evidence.as_ref()?.0.clone() };
-    Some(FailureKind { reason, cause: result.coverage.as_ref().and_then(|coverage| coverage.cause.clone()) })
+    let (kind, sentence) = result.evidence.as_ref()?;
+    let cause = result.coverage.as_ref().and_then(|coverage| coverage.cause.clone());
+    Some(FailureKind::stored(failure.as_ref()?, Some(kind), sentence, cause))
 }
 
 /// Returns why a run has failed. If a second run has differed, that is the only reliable finding.
 pub(super) fn failure_of(drawn: &dyn Runnable, finished: &Finished) -> Option<Failure> {
     match &finished.twice {
-        Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), difference.sentence())),
+        Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), phrase!("{}", difference.sentence()))),
         Some(Twice::Same | Twice::Interrupted) | None => Reason::of(&finished.summary, &drawn.scenario().file.expect),
     }
 }
@@ -199,7 +201,8 @@ pub(super) fn failure_of(drawn: &dyn Runnable, finished: &Finished) -> Option<Fa
 impl RunResult {
     /// `check` is that of its record.
     pub fn set_failure(&mut self, check: &mut Option<String>, found: Option<Failure>) {
-        (*check, self.evidence) = found.map(|(Reason { check, form }, evidence)| (check, (form, evidence))).unzip();
+        *check = found.as_ref().map(|(reason, _)| reason.check.clone());
+        self.evidence = found.map(|(reason, evidence)| (reason.kind, evidence.to_string()));
     }
 
     pub fn situations(&self) -> impl Iterator<Item = usize> {

@@ -2,11 +2,11 @@
 //!
 //! They are lenient, because other settings can make some of the lines impossible.
 
-use crate::shrink::in_place::named;
 use serde_json::Value;
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_scenario::ScenarioFile;
 use std::ops::RangeInclusive;
+use std::str::FromStr;
 
 /// The maximum size of a cluster in which any node may go. In a larger one, only those without a step are tried.
 const NODES_MAX: u32 = 9;
@@ -159,6 +159,11 @@ fn fewer_clients(file: &ScenarioFile) -> Vec<ScenarioFile> {
         ScenarioFile { schedule: Some(lines(file).iter().map(rename).collect()), ..file.clone() }
     };
     vec![numbered(true), numbered(false)]
+}
+
+/// Returns the requests or the nodes that a line of a schedule names.
+fn named<T: FromStr>(line: &str) -> impl Iterator<Item = T> {
+    line.split(|c: char| !c.is_alphanumeric() && c != '#').filter_map(|word| word.parse().ok())
 }
 
 /// Replaces each word for which `rename` has another.

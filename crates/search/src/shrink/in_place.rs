@@ -1,12 +1,12 @@
 //! Finds the steps that a violation needs, without changing the scenario. Their numbers thus stay those of the trace.
 
 use crate::shrink::{Reason, shrink_steps};
-use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::node::RequestId;
+use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::schedule::lines_of_steps;
 use splitbrain_scenario::{Finished, Replay, Replayed, Runnable};
-use std::str::FromStr;
 use std::sync::atomic::AtomicBool;
 
 /// The steps of a run that suffice for its violation.
@@ -73,17 +73,17 @@ pub fn needed_steps(
 
     // A check of the history has no step. Its last operation takes that role.
     let is_in_step = recording.lines.iter().any(|line| matches!(line.what, TraceEvent::Violated { .. }));
-    let request: Option<RequestId> = named(&violation.evidence).last().filter(|_| !is_in_step);
+    let request = if is_in_step { None } else { last_request(violation, recording) };
     let whole = replay.play(&(0..replay.count()).collect::<Vec<_>>(), false).steps;
     let pinned = Pinned { replay: &*replay, last: whole.last().copied().filter(|_| is_in_step) };
 
-    let reason = Reason::new(violation.invariant, &violation.evidence);
-    let nodes: Vec<NodeId> = named(&violation.evidence).filter(|_| is_in_step).collect();
+    let reason = Reason::of_violation(violation);
+    let nodes = if is_in_step { violation.evidence.nodes() } else { Default::default() };
     let fails = |summary: &Summary| {
         let Ending::Violated(found) = &summary.ending else { return false };
-        Reason::new(found.invariant, &found.evidence) == reason
-            && request.is_none_or(|request| named(&found.evidence).any(|other: RequestId| other == request))
-            && nodes.iter().all(|node| named(&found.evidence).any(|other: NodeId| other == *node))
+        Reason::of_violation(found) == reason
+            && request.is_none_or(|request| found.evidence.requests().contains(&request))
+            && nodes.iter().all(|node| found.evidence.nodes().contains(node))
     };
     let remaining = shrink_steps(&pinned, &fails, budget, interrupted, progress)?;
 
@@ -93,7 +93,12 @@ pub fn needed_steps(
     Some(Needed { alone, lines })
 }
 
-/// Returns the requests or the nodes that a text names.
-pub(super) fn named<T: FromStr>(text: &str) -> impl Iterator<Item = T> {
-    text.split(|c: char| !c.is_alphanumeric() && c != '#').filter_map(|word| word.parse().ok())
+/// Returns the request of a violation that has ended last before it.
+fn last_request(violation: &Violation, recording: &Recording) -> Option<RequestId> {
+    let requests = violation.evidence.requests();
+    let before = &recording.lines[..recording.lines.partition_point(|line| line.time <= violation.time)];
+    before.iter().rev().find_map(|line| match line.what {
+        TraceEvent::Answered { request, .. } if requests.contains(&request) => Some(request),
+        _ => None,
+    })
 }

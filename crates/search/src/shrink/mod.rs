@@ -28,6 +28,7 @@ mod words;
 pub use in_place::{Needed, needed_steps};
 pub use needed::{Part, parts};
 pub use reason::Reason;
+pub(crate) use reason::{DETERMINISM, KEEPS_RUNNING, STALLED};
 pub use schedule::{Phase, SHORT, Schedule, smallest_schedule};
 pub use settings::{Failure, Load, alternatives, first_failure, freeze_faults, shrink_settings};
 pub use smallest::{Form, Stage, smallest_form};

@@ -4,7 +4,6 @@ use crate::shrink::derived::variants;
 use crate::shrink::settings::{Failure, Load, fails, fails_without_bugs, fresh_starts};
 use crate::shrink::steps::{Budget, START, Shrinker};
 use crate::shrink::{Reason, first_failure};
-use splitbrain_core::node::actor::STEP;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::schedule::of_recording;
 use splitbrain_scenario::ScenarioFile;
@@ -130,12 +129,6 @@ fn cut_off(load: &Load, failure: &Failure, needs_bugs: bool) -> Failure {
     shorter.next().unwrap_or_else(|| failure.clone())
 }
 
-/// Returns evidence without the numbers of its steps, which change when earlier steps go.
-fn without_steps(evidence: &str) -> String {
-    let parts = evidence.split(STEP).map(|part| part.trim_start_matches(|letter: char| letter.is_ascii_digit()));
-    parts.collect()
-}
-
 /// Returns how much a reader has to understand, in steps.
 fn size(Failure { steps, file, .. }: &Failure) -> u64 {
     steps + STEPS_PER_SETTING * file.config.len() as u64 + u64::from(file.nodes)
@@ -224,10 +217,10 @@ impl Search<'_> {
 
         let mut steps: Vec<usize> = (0..replay.count()).collect();
         if effort != Effort::None {
-            let wanted = self.keeps_evidence.then(|| without_steps(&failure.evidence));
+            let may_change = !self.keeps_evidence;
             let fails = |summary: &Summary| {
                 Reason::of(summary, &failure.file.expect).is_some_and(|(reason, evidence)| {
-                    reason == failure.reason && wanted.as_ref().is_none_or(|wanted| *wanted == without_steps(&evidence))
+                    reason == failure.reason && (may_change || evidence.has_arguments_of(&failure.evidence))
                 })
             };
             let mut progress = |left| (self.progress)(Phase::Steps(left));

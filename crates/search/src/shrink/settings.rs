@@ -5,6 +5,7 @@ use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_fa
 use rayon::prelude::*;
 use splitbrain_core::node::actor::Assumptions;
 use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::config::Order;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::{BEYOND_BUDGET, Summary};
@@ -26,7 +27,7 @@ pub struct Failure {
     /// The reason of the failure.
     pub reason: Reason,
     /// What was observed.
-    pub evidence: String,
+    pub evidence: Evidence,
     /// Whether the nodes run an external program, whose runs are slow.
     pub is_external: bool,
     /// Whether they are a user's own design, whose settings and size must stay.

@@ -1,7 +1,7 @@
 //! Finds the few steps after which an `eventually` property of a design can no longer become true.
 
 use crate::shrink::{Failure, Load, Phase, Schedule, first_failure, shrink_steps};
-use splitbrain_core::node::actor::NOT_TRUE;
+use splitbrain_core::node::actor::{false_property, never_true};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::schedule::of_recording;
 use std::sync::atomic::AtomicBool;
@@ -17,13 +17,13 @@ pub(super) fn steps_into_stall(
     interrupted: &AtomicBool,
     progress: &mut dyn FnMut(Phase),
 ) -> Option<Schedule> {
-    let property = failure.evidence.split("; ").find_map(property_in)?;
+    let property = false_property(&failure.evidence)?;
     let ready = load(&failure.file).filter(|_| failure.is_design && !failure.shrinks_to_excerpt())?;
     let mut replay = ready.steps(failure.seed()).ok()?;
 
     replay.end_in_calm(true);
     let stalls = |summary: &Summary| match &summary.ending {
-        Ending::Stalled(reasons) => reasons.iter().any(|reason| property_in(reason) == Some(property)),
+        Ending::Stalled(reasons) => reasons.iter().any(|reason| false_property(reason) == Some(property)),
         _ => false,
     };
     if stalls(&replay.play(&[], false).summary) {
@@ -34,12 +34,7 @@ pub(super) fn steps_into_stall(
     replay.end_in_calm(false);
     let played = replay.play(&remaining.steps, true);
     let mut file = failure.file.clone().played(of_recording(&played.recording?, failure.file.nodes));
-    file.expect.stalls = Some(format!("{property}{NOT_TRUE}"));
+    file.expect.stalls = Some(never_true(property).to_string());
     let failure = Failure { steps: played.steps.len() as u64, ..first_failure(load, &file, 0)? };
     Some(Schedule { failure, all_needed: remaining.all_needed })
-}
-
-/// Returns the words before [`NOT_TRUE`] in a reason for a stall.
-fn property_in(reason: &str) -> Option<&str> {
-    Some(reason.split_once(NOT_TRUE)?.0)
 }

@@ -4,7 +4,6 @@
 //! such as a timer or a crash. A root goes together with all its consequences, so the first attempts choose among few
 //! roots instead of many steps.
 
-use crate::shrink::in_place::named;
 use rayon::prelude::*;
 use splitbrain_core::node::RequestId;
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -99,7 +98,7 @@ impl<'s> Shrinker<'s> {
             return None;
         }
         if let Ending::Violated(violation) = &whole.summary.ending {
-            shrinker.keep_requests(&named(&violation.evidence).collect::<Vec<_>>());
+            shrinker.keep_requests(&Vec::from_iter(violation.evidence.requests()));
         }
         Some(shrinker)
     }

@@ -147,9 +147,10 @@ impl Shrinker<'_> {
     /// Returns ever longer scripts. The operations that the evidence names are often enough, or those on their keys.
     fn scripts(&self, recording: &Recording) -> [Option<Vec<String>>; 4] {
         let all = operations(recording);
-        let words: Vec<&str> = self.best.evidence.split([' ', ':', ';', ',', '(', ')']).collect();
-        let is_named = |asked: &Asked| words.contains(&asked.request.to_string().as_str());
-        let is_related = |asked: &Asked| asked.op.split(' ').nth(1).is_some_and(|key| words.contains(&key));
+        let requests = self.best.evidence.requests();
+        let names = self.best.evidence.names();
+        let is_named = |asked: &Asked| requests.contains(&asked.request);
+        let is_related = |asked: &Asked| asked.op.split(' ').nth(1).is_some_and(|key| names.contains(key));
 
         let line = |asked: &Asked| format!("{} {} {} {}", asked.at, asked.request.client, asked.node, asked.op);
         let filters: [&dyn Fn(&Asked) -> bool; 4] = [&|_| false, &is_named, &is_related, &|_| true];

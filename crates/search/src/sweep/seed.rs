@@ -121,7 +121,7 @@ fn record(Finished { summary, verdict, twice, observations, .. }: Finished) -> R
         (VerdictKind::Pass, _) => (String::new(), Vec::new()),
         (VerdictKind::Nondeterministic, _) => ("two runs with the same seed differ".to_owned(), reasons),
         (VerdictKind::Vacuous, _) => (reasons.join("; "), Vec::new()),
-        (_, Ending::Violated(violation)) => (violation.invariant.to_owned(), vec![violation.evidence.clone()]),
+        (_, Ending::Violated(violation)) => (violation.invariant.to_owned(), vec![violation.evidence.to_string()]),
         (VerdictKind::Stalled, _) => ("stalled".to_owned(), reasons),
         (VerdictKind::Unmet, _) => (verdict.unmet.unwrap_or("expectation").to_owned(), reasons),
         (_, _) => (reasons.join("; "), Vec::new()),

@@ -7,6 +7,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use splitbrain_core::node::external::LogLine;
 use splitbrain_core::node::{Family, Nanos, RequestId, SortedSet};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, fact};
 use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::HistoryCheck;
@@ -49,11 +50,11 @@ pub enum Fact {
     Killed,
     /// A server may end after an error of its disk.
     Ended {
-        how: String,
+        how: Evidence,
         is_allowed: bool,
     },
     Garbled {
-        how: String,
+        how: Evidence,
     },
     Undecided {
         why: String,

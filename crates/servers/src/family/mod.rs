@@ -1,7 +1,6 @@
 //! Real servers as a family. Clients use the operations of one workload, and never repeat a request. All nodes heal
 //! after the faults.
 
-mod evidence;
 mod export;
 mod facts;
 mod history;
@@ -12,6 +11,7 @@ mod rounds;
 mod settings;
 mod store;
 mod story;
+mod substance;
 mod writes;
 
 pub use facts::{Fact, Servers};

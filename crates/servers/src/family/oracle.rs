@@ -1,13 +1,15 @@
 //! The checks after every step, and the search for lost writes at the end.
 
-use super::evidence::Evidence;
 use super::store::Store;
+use super::substance::Substance;
 use super::writes::{Call, Writes};
 use super::{Fact, Reply, Servers, Settings, operations};
 use serde_json::Value;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::family::{Invariant, invariant};
 use splitbrain_core::spec::history_check::Failure;
+use splitbrain_core::spec::machines::NOT_READY;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_families::store::linearizable::linearizable_check;
@@ -68,7 +70,7 @@ pub struct Checks {
     damaged: SortedSet<NodeId>,
     /// The open requests.
     open: SortedMap<RequestId, operations::Call>,
-    evidence: Evidence,
+    substance: Substance,
     /// How often each excuse was needed.
     excuses: SortedMap<&'static str, u64>,
     /// They must match as soon as any server has been ready. One that never starts says nothing about them.
@@ -107,11 +109,13 @@ impl Oracle<Servers> for Checks {
         }
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         // A server may refuse to start with a damaged file.
         let is_late =
             |node: &NodeId| survivors[node.index()] && !self.is_ready[node.index()] && !self.damaged.contains(node);
-        NodeId::all(survivors.len() as u32).find(is_late).map_or(Ok(()), |node| Err(format!("{node} is not ready")))
+        NodeId::all(survivors.len() as u32)
+            .find(is_late)
+            .map_or(Ok(()), |node| Err(evidence!(NOT_READY, "{node} is not ready")))
     }
 
     fn begin_bound(&mut self) {
@@ -139,8 +143,10 @@ impl Oracle<Servers> for Checks {
 
         if let Some((read, element)) = self.writes.invented().filter(|_| stands_alone) {
             let (id, op) = (read.id, read.op);
-            results
-                .check(VALUES_INTACT, Err(format!("{id} {op} returns {element}, which no client has written there")));
+            results.check(
+                VALUES_INTACT,
+                Err(evidence!("invented", "{id} {op} returns {element}, which no client has written there")),
+            );
         }
 
         // In a cluster, such a read may only have met a replica that lags.
@@ -154,10 +160,10 @@ impl Oracle<Servers> for Checks {
 
         if self.may_lose > Nanos::ZERO && !results.is_excepted("linearizable") {
             let history = self.writes.history_before_loss(&self.power_failures, self.may_lose);
-            match (linearizable_check::<Store>(true).check)(&history).verdict {
+            match (linearizable_check::<Store>(true).check)(&history).verdict.map_err(Failure::into_violation) {
                 Ok(()) => {}
-                Err(Failure::Violated(evidence, _)) => results.fail_as(VALUES_INTACT, "linearizable", evidence),
-                Err(Failure::Undecided(why)) => results.give_up(why),
+                Err(Ok((evidence, _))) => results.fail_as(VALUES_INTACT, "linearizable", evidence),
+                Err(Err(why)) => results.give_up(why),
             }
         }
     }
@@ -183,7 +189,7 @@ impl Checks {
 
     fn answered(&mut self, node: NodeId, id: RequestId, outcome: &Outcome<Reply>) {
         if let Some(call) = self.open.remove(&id) {
-            self.evidence.answered(&call, outcome, &mut self.sometimes);
+            self.substance.answered(&call, outcome, &mut self.sometimes);
         }
         if matches!(outcome, Outcome::Done(Reply::Excused)) {
             self.excuse("final reads excused by a redirect or a damaged file");
@@ -207,7 +213,7 @@ impl Checks {
             Fact::Killed | Fact::Stopping | Fact::Stopped => self.is_ready[node.index()] = false,
             Fact::Ended { how, is_allowed } => {
                 self.is_ready[node.index()] = false;
-                results.require(KEEPS_RUNNING, *is_allowed, || format!("{node} {how}"));
+                results.require(KEEPS_RUNNING, *is_allowed, || phrase!("{node} {how}"));
                 if *is_allowed {
                     self.excuse("exits of servers excused by their disk");
                 }
@@ -216,7 +222,7 @@ impl Checks {
             Fact::Acknowledged { .. } => {
                 [KEEPS_RUNNING, VALUES_INTACT].into_iter().for_each(|check| results.met(check, 1))
             }
-            Fact::Garbled { how } => results.check(VALUES_INTACT, Err(format!("{node} {how}"))),
+            Fact::Garbled { how } => results.check(VALUES_INTACT, Err(phrase!("{node} {how}"))),
             Fact::Undecided { why } => results.give_up(format!("{node} {why}")),
 
             Fact::Stored { entry } => _ = self.stored.entry(entry.clone()).or_default().insert(node),
@@ -226,7 +232,7 @@ impl Checks {
                     self.stored.get(entry).into_iter().flatten().map(NodeId::to_string).collect();
                 let (count, nodes) = (holders.len(), self.is_ready.len() - self.clients);
                 results.require(COMMIT_ON_MAJORITY, count * 2 > nodes, || {
-                    format!(
+                    phrase!(
                         "{node} commits without a majority: {count} of {nodes} nodes have {entry} ({})",
                         holders.join(", ")
                     )
@@ -244,7 +250,7 @@ impl Checks {
                 let is_off = name == "durable-before-send" || name == "linearizable" && self.may_lose > Nanos::ZERO;
                 let name =
                     if is_off || RESERVED.contains(&name.as_str()) { &format!("{name} (own check)") } else { name };
-                results.fail_as(ASSERTIONS, name, format!("{node} {failure}"));
+                results.fail_as(ASSERTIONS, name, format!("{node} {failure}").into());
             }
 
             // Faults can make an action fail, but one that never succeeds has a mistake.
@@ -258,7 +264,7 @@ impl Checks {
         }
     }
 
-    fn evidence(&self, write: &Call, read: &Call) -> String {
+    fn evidence(&self, write: &Call, read: &Call) -> Evidence {
         let describe = |call: &Call| {
             let node = call.done.as_ref().map_or(String::new(), |(_, node, _)| node.to_string());
             format!("{} {} ({node}, {})", call.id, call.op, call.done_at().rounded())
@@ -266,9 +272,9 @@ impl Checks {
         let is_final = read.asked >= self.healed.unwrap_or(self.now) + self.convergence;
         let (write, read, all) = (describe(write), describe(read), self.lost.unwrap_or(0));
         if !is_final {
-            return format!("an acknowledged write is lost: {write} is missing from {read}, after a restart");
+            return phrase!("an acknowledged write is lost: {write} is missing from {read}, after a restart");
         }
         let others = if all > 1 { format!("; {all} writes are lost in all") } else { String::new() };
-        format!("an acknowledged write is lost: {write} is missing from the final read {read}{others}")
+        phrase!("an acknowledged write is lost: {write} is missing from the final read {read}{others}")
     }
 }

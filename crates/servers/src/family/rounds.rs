@@ -7,6 +7,7 @@ use super::{Call, Op, Reply, Servers, Settings, Step};
 use crate::config::Workload;
 use splitbrain_consistency::workloads::{Options, finals};
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::{Event, History, Stage};
 use splitbrain_core::spec::machines::{Round, Rounds};
@@ -43,7 +44,7 @@ pub fn next_round(history: &History<Servers>, rounds: &Rounds) -> Round<Op> {
         return Round::Read { pause: (rounds.now - changed).max(timeout).min(limit.saturating_sub(rounds.now)), reads };
     }
     unanswered.map_or(Round::Done, |read| {
-        Round::Stalled(format!("clients cannot read back what they have written: `{}` never succeeds", read.op))
+        Round::Stalled(phrase!("clients cannot read back what they have written: `{}` never succeeds", read.op))
     })
 }
 

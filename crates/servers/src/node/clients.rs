@@ -10,6 +10,7 @@ use crate::family::{Call, Fact, Op, Reply};
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::{ClientId, Context, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_host::assertions::is_notice;
 use splitbrain_host::log::{plain, short};
@@ -168,7 +169,9 @@ impl Server {
         }
 
         let has_ended = !matches!(status, Status::Waits(_)) && !has_reported;
-        if let Some(how) = mistake.or_else(|| has_ended.then(|| ending(status).unwrap_or_else(|why| why))) {
+        if let Some(how) =
+            mistake.or_else(|| has_ended.then(|| ending(status).map_or_else(|why| why, |how| how.to_string())))
+        {
             self.blame_driver(index, &how, cx);
         } else if has_reported && let Some(id) = self.drivers[index].end() {
             // If the check does not count, the run goes on. Nobody knows whether an answer would still follow.
@@ -200,7 +203,7 @@ impl Server {
             Ok(outcome) => outcome,
             Err(Wrong::Garbled(value)) => {
                 cx.fact(Fact::Garbled {
-                    how: format!("returns a value that no client has written: {value} for {id} {op}"),
+                    how: evidence!("garbled", "returns a value that no client has written: {value} for {id} {op}"),
                 });
                 Outcome::Unknown
             }

@@ -10,9 +10,12 @@ use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::failpoints::{Milestone, Strike};
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::order::StopSignal;
+use splitbrain_core::node::places::form_of_cause;
 use splitbrain_core::node::{Chance, Context, Nanos, Outcome};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_host::disk::{Image, Record};
 use splitbrain_host::log::plain;
+use splitbrain_host::log::with_log;
 use splitbrain_host::process::{Event, Process, SavedProcess, ending};
 use splitbrain_kernel::files::Request;
 use splitbrain_supervisor::{Channel, Exit, SharedNetwork, StartError, Status, WORKING_DIRECTORY};
@@ -314,14 +317,16 @@ impl Server {
             is_first && !self.has_run_before && !has_been_asked && (!is_ready || self.now(cx) < started + START_UP);
         let refusals = program.supervisor.refusals();
         let failed_start = |how: String| no_start(&self.monitor, cx.id(), &format!(": it {how}{}", program.stack()));
+        let ended_at_start = |how: Evidence| {
+            let words = failed_start(format!("{how}{}{log}", refusals.clause()));
+            evidence!(format!("no-start{}", form_of_cause(&words)), "{words}")
+        };
 
         let fact = match ending(status) {
             Err(why) => Fact::Undecided { why: format!("{why}{log}") },
-            Ok(how) if !is_starting => Fact::Ended { how: format!("{how}{log}"), is_allowed },
+            Ok(how) if !is_starting => Fact::Ended { how: with_log(&how, &log), is_allowed },
             // Its next start may succeed, or a failed disk explains the exit.
-            Ok(how) if is_allowed || self.monitor.allows_exits => {
-                Fact::Ended { how: failed_start(format!("{how}{}{log}", refusals.clause())), is_allowed }
-            }
+            Ok(how) if is_allowed || self.monitor.allows_exits => Fact::Ended { how: ended_at_start(how), is_allowed },
             // The program may be sound, and only need more than this machine has.
             Ok(how) if refusals.is_recent() => {
                 Fact::Undecided { why: format!("does not start: it {how}{}{log}", refusals.clause()) }
@@ -332,7 +337,7 @@ impl Server {
                     format!("after it could not write to {path}, which is outside {WORKING_DIRECTORY} and /tmp");
                 Fact::Undecided { why: failed_start(format!("{how} {cause}{}{log}", refusals.clause())) }
             }
-            Ok(how) => Fact::Ended { how: failed_start(format!("{how}{}{log}", refusals.clause())), is_allowed },
+            Ok(how) => Fact::Ended { how: ended_at_start(how), is_allowed },
         };
         cx.fact(fact);
     }

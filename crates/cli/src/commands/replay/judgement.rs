@@ -31,7 +31,7 @@ pub struct Recorded<'a> {
 impl Recorded<'_> {
     /// Returns whether a failure of another check is the same lost write.
     fn accounts_for(&self, found: &Found) -> bool {
-        self.kind.accounts_for(&FailureKind { reason: found.kind.reason.clone(), ..self.kind.clone() })
+        self.kind.accounts_for(&FailureKind { cause: self.kind.cause.clone(), ..found.kind.clone() })
     }
 }
 

@@ -28,7 +28,7 @@ pub(super) fn replay_scenario(
     playable(&opened.scenario, &finished)?;
 
     if let Some(check) = expected_check(file) {
-        let stored = Stored { ready, seed, check, evidence: None, struck: None, control: None };
+        let stored = Stored { ready, seed, check, kind: None, evidence: None, struck: None, control: None };
         return Ok(judge(searcher, &stored, Surroundings { entry: opened.entry, known: &[] }, &finished, seeds, None));
     }
 
@@ -68,7 +68,8 @@ pub(super) fn expected_check(file: &ScenarioFile) -> Option<&str> {
 
 /// Judges one run of a scenario that expects no failure.
 fn outcome(run: &Finished, file: &ScenarioFile) -> Replayed {
-    let (check, evidence) = Reason::of(&run.summary, &file.expect).map(|(reason, why)| (reason.check, why)).unzip();
+    let (check, evidence) =
+        Reason::of(&run.summary, &file.expect).map(|(reason, why)| (reason.check, why.to_string())).unzip();
     let (answer, state) = match run.verdict.kind {
         _ if check.is_some() => (Answer::StillFails, "fails"),
         VerdictKind::Pass => (Answer::Fixed, "does not fail"),

@@ -1,11 +1,12 @@
 //! The checks that users name themselves, so that no table of a family has them.
 
 use super::{CheckResults, Counter};
+use crate::spec::evidence::Evidence;
 
 #[doc(hidden)]
 impl CheckResults {
     /// Counts a check of a property, and reports its result.
-    pub fn check_own(&mut self, name: &'static str, result: Result<(), String>) {
+    pub fn check_own(&mut self, name: &'static str, result: Result<(), Evidence>) {
         let place = self.own_counters.iter().position(|counter| counter.name == name).unwrap_or_else(|| {
             self.own_counters.push(Counter { name, enabled: !self.is_excepted(name), checked: 0 });
             self.own_counters.len() - 1
@@ -19,14 +20,14 @@ impl CheckResults {
     }
 
     /// Reports a failure under a name, without counting a check.
-    pub fn fail_own(&mut self, name: &'static str, evidence: String) {
+    pub fn fail_own(&mut self, name: &'static str, evidence: Evidence) {
         if self.violated.is_none() {
             (self.violated, self.own_name) = (Some((0, evidence)), Some(name));
         }
     }
 
     /// Reports the failure of a check that a program has named. The invariant at index `place` stands for all of those.
-    pub fn fail_as(&mut self, place: usize, name: &str, evidence: String) {
+    pub fn fail_as(&mut self, place: usize, name: &str, evidence: Evidence) {
         if self.violated.is_none() {
             self.check(place, Err(evidence));
             self.own_name = self.violated.is_some().then(|| crate::interned::intern(name));

@@ -5,6 +5,7 @@ use crate::clients::workload::{Client, Clients, Open, Tour};
 use crate::observe::liveness::{EVERY_KIND_SERVED, LIVENESS, Wait};
 use crate::observe::requests::Outcome;
 use splitbrain_core::node::{ClientId, Nanos, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::history::Stage;
 use splitbrain_core::spec::sometimes::{PropertyKind, Sometimes};
 
@@ -144,10 +145,10 @@ impl Clients {
 
     /// Describes each kind of operation that the tour still needs, and each client that has not completed its fresh
     /// operation.
-    pub fn unsettled(&self) -> Vec<String> {
+    pub fn unsettled(&self) -> Vec<Evidence> {
         let words = |(id, client): (ClientId, &Client)| match &client.open {
             Some(open) => {
-                format!(
+                phrase!(
                     "{id} waits for `{}` ({}, attempt {}, at {})",
                     self.operations.op_text(open.op),
                     open.request,
@@ -155,10 +156,10 @@ impl Clients {
                     client.asks
                 )
             }
-            None => format!("{id} has completed no operation since the faults ended"),
+            None => phrase!("{id} has completed no operation since the faults ended"),
         };
         let kinds = self.tour.iter().flat_map(|tour| tour.unserved(self.names));
-        kinds.chain(self.unserved().map(words)).collect()
+        kinds.map(|kind| phrase!("{kind}")).chain(self.unserved().map(words)).collect()
     }
 
     /// Makes a client read from one node until it succeeds.

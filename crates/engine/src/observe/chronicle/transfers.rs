@@ -2,6 +2,7 @@
 
 use super::{Chronicle, Period};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::story::{Moment, Sentence};
 
 pub(super) struct Transfer {
@@ -48,30 +49,30 @@ impl Chronicle {
             let Transfer { leader, successor, .. } = transfer;
             let failure = || {
                 let why = self.failure(transfer, self.transfers.get(place + 1), now)?;
-                Some(format!("the transfer of leadership from {leader} to {successor} fails: {why}"))
+                Some(phrase!("the transfer of leadership from {leader} to {successor} fails: {why}"))
             };
             let text = self.success(transfer).or_else(failure).unwrap_or_else(|| {
-                format!("{leader} begins to transfer its leadership to {successor}, which does not lead by the end")
+                phrase!("{leader} begins to transfer its leadership to {successor}, which does not lead by the end")
             });
             Sentence::event(transfer.ordered, text)
         })
     }
 
-    fn success(&self, &Transfer { leader, successor, deadline, campaign, .. }: &Transfer) -> Option<String> {
+    fn success(&self, &Transfer { leader, successor, deadline, campaign, .. }: &Transfer) -> Option<Evidence> {
         let Campaign { term, sender_leads } = campaign?;
         let won = self.terms.all.iter().find(|it| (it.what.number, it.what.leader) == (term, successor))?.from;
 
         Some(if !sender_leads {
-            format!("{leader} begins to transfer its leadership to {successor}, which leads from {won}")
+            phrase!("{leader} begins to transfer its leadership to {successor}, which leads from {won}")
         } else if won.time > deadline {
-            format!("{leader} transfers its leadership to {successor}, which leads only from {won}")
+            phrase!("{leader} transfers its leadership to {successor}, which leads only from {won}")
         } else {
-            format!("{leader} transfers its leadership to {successor}")
+            phrase!("{leader} transfers its leadership to {successor}")
         })
     }
 
     /// Says why a transfer without success has failed. Returns `None` if it may still succeed.
-    fn failure(&self, transfer: &Transfer, next: Option<&Transfer>, now: Nanos) -> Option<String> {
+    fn failure(&self, transfer: &Transfer, next: Option<&Transfer>, now: Nanos) -> Option<Evidence> {
         let &Transfer { ordered, successor, deadline, .. } = transfer;
         let election = self.terms.all.iter().find(|term| term.from.step > ordered.step && term.from.time <= deadline);
         let end = election.map_or(deadline, |term| term.from.time);
@@ -80,17 +81,17 @@ impl Chronicle {
             return Some(obstacle);
         }
         if next.is_some_and(|next| next.ordered.time < end) {
-            return Some("the next transfer replaces it".to_owned());
+            return Some(phrase!("the next transfer replaces it"));
         }
         match election.map(|term| term.what.leader) {
-            Some(winner) if winner == successor => Some(format!("{winner} wins only an election of its own")),
-            Some(winner) => Some(format!("{winner} wins the next election")),
-            None => (now >= deadline).then(|| format!("{successor} does not take over")),
+            Some(winner) if winner == successor => Some(phrase!("{winner} wins only an election of its own")),
+            Some(winner) => Some(phrase!("{winner} wins the next election")),
+            None => (now >= deadline).then(|| phrase!("{successor} does not take over")),
         }
     }
 
     /// Finds a fault that affects the two nodes between the order and `end`.
-    fn obstacle(&self, transfer: &Transfer, end: Nanos) -> Option<String> {
+    fn obstacle(&self, transfer: &Transfer, end: Nanos) -> Option<Evidence> {
         fn overlaps<T>(period: &Period<T>, from: Moment, end: Nanos) -> bool {
             period.from.time < end && period.until.is_none_or(|until| until.step > from.step)
         }
@@ -102,15 +103,15 @@ impl Chronicle {
         };
 
         if is_down(successor) {
-            Some(format!("{successor} is down"))
+            Some(phrase!("{successor} is down"))
         } else if transfer.successor_is_paused {
-            Some(format!("{successor} is paused"))
+            Some(phrase!("{successor} is paused"))
         } else if is_cut(leader, successor) {
-            Some(format!("{leader} cannot reach {successor}"))
+            Some(phrase!("{leader} cannot reach {successor}"))
         } else if is_cut(successor, leader) {
-            Some(format!("{successor} cannot reach {leader}"))
+            Some(phrase!("{successor} cannot reach {leader}"))
         } else {
-            is_down(leader).then(|| format!("{leader} crashes"))
+            is_down(leader).then(|| phrase!("{leader} crashes"))
         }
     }
 }

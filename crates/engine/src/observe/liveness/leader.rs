@@ -2,6 +2,7 @@
 
 use super::{Circumstances, LEADER_ELECTED, LEADER_KEPT, LivenessMonitor, StablePeriod};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::phrase;
 
 impl LivenessMonitor {
     /// Returns the leader and the start of its term, if it is one of the fault-free nodes.
@@ -43,7 +44,7 @@ impl LivenessMonitor {
                 if changes && self.found[LEADER_KEPT].is_none() {
                     let (since, now) = (self.leads_since.rounded(), moment.now.rounded());
                     let env = self.circumstances(Circumstances { led: None, ..moment });
-                    let evidence = format!("{leader} led only from {since} to {now}, {env}");
+                    let evidence = phrase!("{leader} led only from {since} to {now}, {env}");
                     self.find(LEADER_KEPT, evidence, moment);
                 }
             }
@@ -54,7 +55,7 @@ impl LivenessMonitor {
                     let (since, now) = (self.leads_since.rounded(), moment.now.rounded());
                     let env = self.circumstances(Circumstances { led: None, ..moment });
                     let evidence =
-                        format!("no node led from {since} to {now}, {env}; the limit is {}", allowed.rounded());
+                        phrase!("no node led from {since} to {now}, {env}; the limit is {}", allowed.rounded());
                     self.find(LEADER_ELECTED, evidence, moment);
                 }
             }

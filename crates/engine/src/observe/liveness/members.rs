@@ -2,6 +2,7 @@
 
 use super::{Circumstances, IN_DUE_TIME, LivenessMonitor};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::OpenChange;
 
 /// A leader gets so many turns of the administrator for each step.
@@ -44,7 +45,8 @@ impl LivenessMonitor {
         self.checked[IN_DUE_TIME] += 1;
         if before.change.step == change.step && self.found[IN_DUE_TIME].is_none() {
             let (from, to, env) = (before.at.rounded(), moment.now.rounded(), self.circumstances(moment));
-            let evidence = format!("{} from {from} to {to}, {env}; the wanted ones kept up", change.what);
+            let evidence =
+                evidence!("change-of-members", "{} from {from} to {to}, {env}; the wanted ones kept up", change.what);
             self.find(IN_DUE_TIME, evidence, moment);
         }
     }

@@ -2,6 +2,7 @@
 
 use super::{Circumstances, IN_DUE_TIME, LivenessMonitor, StablePeriod};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::family::Obligation;
 
 impl LivenessMonitor {
@@ -39,10 +40,10 @@ impl LivenessMonitor {
     }
 
     /// Reports what the oracle has found unfinished at such a time.
-    pub fn check_unfinished(&mut self, unfinished: Option<String>, moment: Circumstances) {
+    pub fn check_unfinished(&mut self, unfinished: Option<Evidence>, moment: Circumstances) {
         self.checked[IN_DUE_TIME] += u64::from(unfinished.is_some());
         if let (Some(what), None) = (unfinished, &self.found[IN_DUE_TIME]) {
-            let evidence = format!("{what} at {}, {}", moment.now.rounded(), self.circumstances(moment));
+            let evidence = phrase!("{what} at {}, {}", moment.now.rounded(), self.circumstances(moment));
             self.find(IN_DUE_TIME, evidence, moment);
         }
     }
@@ -56,7 +57,10 @@ impl LivenessMonitor {
         if let (Some((_, what, made)), None) = (late, &self.found[IN_DUE_TIME]) {
             let (made, now, due) = (made.rounded(), moment.now.rounded(), bounds.due.rounded());
             let env = self.circumstances(moment);
-            let evidence = format!("{what} at {made}, but this was not complete at {now}, {env}; the limit is {due}");
+            let evidence = evidence!(
+                "obligation",
+                "{what} at {made}, but this was not complete at {now}, {env}; the limit is {due}"
+            );
             self.find(IN_DUE_TIME, evidence, moment);
         }
     }

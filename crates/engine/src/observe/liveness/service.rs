@@ -5,7 +5,9 @@ use super::{
     Circumstances, EVERY_KIND_SERVED, Ended, LivenessBounds, LivenessMonitor, PROGRESS, Search, StablePeriod,
     THROUGHPUT, Unserved, Wait,
 };
+use splitbrain_core::node::ClientId;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::phrase;
 
 /// A tolerance for the average waiting time: the limit includes this number of additional operations per client.
 const OPERATIONS_FREE: u64 = 4;
@@ -67,11 +69,11 @@ impl LivenessMonitor {
             self.longest_wait = (waits, allowed);
         }
         if waits > allowed && self.found[PROGRESS].is_none() {
-            let client = wait.client + 1;
+            let client = ClientId::new(wait.client as u32);
             let (from, now) = (since.rounded(), moment.now.rounded());
             let env = self.circumstances(moment);
-            let evidence = format!(
-                "c{client} completed no operation from {from} to {now}, {env}; the limit is {}",
+            let evidence = phrase!(
+                "{client} completed no operation from {from} to {now}, {env}; the limit is {}",
                 allowed.rounded()
             );
             self.find(PROGRESS, evidence, moment);
@@ -109,7 +111,7 @@ impl LivenessMonitor {
         if self.waited > average * (self.done + free) + search && self.found[THROUGHPUT].is_none() {
             let (done, mean) = (self.done, Nanos(self.waited.0 / self.done).rounded());
             let env = self.circumstances(moment);
-            let evidence = format!(
+            let evidence = phrase!(
                 "the first {done} operations, until {}, took {mean} on average, {env}; the limit is {}",
                 moment.now.rounded(),
                 average.rounded()
@@ -132,7 +134,7 @@ impl LivenessMonitor {
         let unserved = *unserved;
         // All clients wait in parallel, and each operation can start a new waiting time.
         if unserved.waited > each * self.served.len() as u64 && self.found[EVERY_KIND_SERVED].is_none() {
-            let evidence = format!(
+            let evidence = phrase!(
                 "clients gave up {} operations `{}` and completed none until {}, {}",
                 unserved.given_up,
                 self.names[ended.kind],

@@ -8,6 +8,7 @@ use crate::clients::workload::ClientAction;
 use crate::observe::summary::{Ending, Summary, TOO_FEW};
 use crate::run::{TimedRun, World};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::machines::{Round, RoundStart, Rounds};
 
@@ -123,8 +124,8 @@ impl TimedRun<'_> {
             if self.world.clients.count.done == done {
                 let mut reasons = self.recovery.why_stalled(&mut self.world, &self.faults);
                 // Too few nodes are the deeper cause, so that reason stays first.
-                let index = usize::from(reasons[0].starts_with(TOO_FEW));
-                reasons.insert(index, "clients cannot read back what they have written".to_owned());
+                let index = usize::from(reasons[0].kind() == TOO_FEW);
+                reasons.insert(index, phrase!("clients cannot read back what they have written"));
                 return Some(Ending::Stalled(reasons));
             }
         }

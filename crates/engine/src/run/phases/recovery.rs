@@ -8,6 +8,7 @@ use crate::network::state::Cut;
 use crate::run::World;
 use crate::run::faults::{Injector, link_faults, node_faults};
 use splitbrain_core::node::{ClientId, Need, NodeId, Purpose, Stream};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use std::rc::Rc;
 
 #[derive(Default)]
@@ -131,13 +132,13 @@ fn is_at_rest(world: &mut World, faults: &Injector, nodes: &[bool]) -> bool {
 
 /// Describes data that a survivor should have removed from its disk. Returns `None` if a disk has lost synced
 /// records, because this can prevent other nodes from removing theirs.
-fn remains(world: &World, faults: &Injector, survivors: &[bool]) -> Option<String> {
+fn remains(world: &World, faults: &Injector, survivors: &[bool]) -> Option<Evidence> {
     if faults.disks.is_any_lossy() {
         return None;
     }
     let within = NodeId::all(world.setup.nodes).filter(|id| survivors[id.index()]);
     let remains = |id: NodeId| world.nodes.remains(id, survivors);
-    within.filter_map(|id| remains(id).map(|what| format!("{id}: {what}"))).next()
+    within.filter_map(|id| remains(id).map(|what| phrase!("{id}: {what}"))).next()
 }
 
 /// Starts the nodes that are down with a corrupted disk. This must happen before the survivors are chosen, because

@@ -4,6 +4,7 @@
 //! *prompt*, and show when their handler ran.
 
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::CheckResults;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -60,10 +61,14 @@ impl Rounds {
     }
 
     /// Checks that the survivors have kept their interval since the faults.
-    pub fn check(&self, survivors: &[bool], interval: Nanos) -> Result<(), String> {
+    pub fn check(&self, survivors: &[bool], interval: Nanos) -> Result<(), Evidence> {
         for (node, pace) in NodeId::all(self.nodes.len() as u32).zip(&self.nodes) {
             if survivors[node.index()] && pace.longest > interval {
-                return Err(format!("{node} needed {} for a round of gossip, expected {interval}", pace.longest));
+                return Err(evidence!(
+                    "slow-gossip",
+                    "{node} needed {} for a round of gossip, expected {interval}",
+                    pace.longest
+                ));
             }
         }
         Ok(())

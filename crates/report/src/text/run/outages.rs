@@ -4,6 +4,7 @@ use crate::explain::account::BETWEEN_STEPS;
 use crate::text::table::{count, number};
 use crate::text::vocabulary::listed;
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::story::{Moment, Sentence};
 use splitbrain_engine::observe::requests::{Outcome, Requests};
 use splitbrain_engine::observe::summary::Summary;
@@ -77,7 +78,7 @@ impl<'r> Outages<'r> {
         if let (Some(last), others @ 1..) =
             (events.iter_mut().max_by_key(|it| it.at), longest.len().saturating_sub(NAMED_MAX))
         {
-            last.text += &format!("; the story leaves out {}", count(others as u64, "shorter outage"));
+            last.text = phrase!("{}; the story leaves out {}", last.text, count(others as u64, "shorter outage"));
         }
         events
     }

@@ -3,10 +3,12 @@
 use super::outages::Outages;
 use crate::explain::account::Account;
 use crate::text::sheet::{Sheet, capitalised, sentence};
+use crate::text::steps::RowNumbers;
 use crate::text::table::count;
 use crate::text::told::in_a_row;
 use crate::text::vocabulary::{Vocabulary, check_in_words};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::requests::{Outcome, Request, Requests};
@@ -31,21 +33,23 @@ pub(super) fn verdict(finished: &Finished, expect: &Expect, account: &Account, i
         return Sheet::answering(word, &answer, is_verbose);
     }
 
-    let (answer, further) = failure(finished, &account.vocabulary);
-    let answer = account.rows.as_ref().map(|rows| rows.renumbered(&answer)).unwrap_or(answer);
+    let (answer, further) = failure(finished, &account.vocabulary, account.rows.as_ref());
     let mut sheet = Sheet::answering(account.vocabulary.spell(&word), &answer, is_verbose);
     sheet.add("", further);
     sheet.add("", outages.clause().map(|clause| sentence(&capitalised(&clause))));
     sheet
 }
 
-/// Returns a sentence about a run that has not simply passed, and the reasons that it leaves out.
-pub fn failure(Finished { verdict, summary, .. }: &Finished, vocabulary: &Vocabulary) -> (String, Vec<String>) {
+/// Returns a sentence about a run that has not simply passed, and the reasons that it leaves out. With `rows`, steps
+/// have the numbers of those.
+pub fn failure(finished: &Finished, vocabulary: &Vocabulary, rows: Option<&RowNumbers>) -> (String, Vec<String>) {
+    let Finished { verdict, summary, .. } = finished;
+    let written = |evidence: &Evidence| rows.map_or_else(|| evidence.to_string(), |rows| rows.renumbered(evidence));
     let is_told = |reason: &&String| match &summary.ending {
         Ending::Violated(violation) if **reason == format!("{} was violated", violation.invariant) => true,
         _ => expected_failure(verdict, reason).is_some(),
     };
-    let reasons = Vec::from_iter(verdict.reasons.iter().filter(|reason| !is_told(reason)));
+    let reasons = Vec::from_iter(verdict.reasons.iter().filter(|reason| !is_told(reason)).cloned());
     let (opening, reasons) = match (&summary.ending, verdict.kind) {
         (_, VerdictKind::Nondeterministic) => ("The run does not repeat".to_owned(), reasons),
         (Ending::Violated(violation), _) => {
@@ -54,17 +58,17 @@ pub fn failure(Finished { verdict, summary, .. }: &Finished, vocabulary: &Vocabu
                 Nanos::ZERO => format!("The run violated {check}"),
                 time => format!("At {}, the run violated {check}", time.rounded()),
             };
-            (opening, [&violation.evidence].into_iter().chain(reasons).collect())
+            (opening, [written(&violation.evidence)].into_iter().chain(reasons).collect())
         }
         (Ending::Stalled(own), VerdictKind::Stalled | VerdictKind::Pass) => {
-            ("Nothing unsafe happened, but the cluster never recovered".to_owned(), own.iter().collect())
+            ("Nothing unsafe happened, but the cluster never recovered".to_owned(), own.iter().map(written).collect())
         }
         (Ending::Undecided(_), _) => ("The run has no verdict".to_owned(), reasons),
         (Ending::Unplayable(_), _) => ("The schedule cannot be played".to_owned(), reasons),
         (_, VerdictKind::Vacuous) => ("Nothing unsafe happened, but the run proves nothing".to_owned(), reasons),
         (Ending::Completed | Ending::Stalled(_), _) => {
             // A shrunk scenario expects to miss it.
-            let reasons = if reasons.is_empty() { verdict.reasons.iter().collect() } else { reasons };
+            let reasons = if reasons.is_empty() { verdict.reasons.clone() } else { reasons };
             ("Nothing unsafe happened, but the run missed an expectation".to_owned(), reasons)
         }
     };

@@ -8,7 +8,6 @@ use super::corpus::Corpus;
 use super::coverage::Calls;
 use super::faults::{Class, random_disk};
 use crate::hunt::strategy::{pick, rarity};
-use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{Observed, ObservedCall, Restart, Side};
 use splitbrain_core::node::places::{CallKind, PlaceId};
@@ -134,7 +133,7 @@ pub fn try_some(calls: &Calls, known: &Corpus, cluster: &Cluster, draws: &mut St
         restarts.count += 1;
         spent += work;
 
-        let form = failure.map(|failure| Reason::of_exit(&failure).form);
+        let form = failure.map(|failure| failure.kind().to_owned());
         if let Some(form) = form.filter(|form| restarts.alarms.iter().all(|alarm| alarm.form != *form)) {
             restarts.alarms.push(Alarm { call, side, choice, form });
         }

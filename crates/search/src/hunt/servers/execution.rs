@@ -110,7 +110,7 @@ impl Servers<'_> {
         record: &mut Record<RunResult>,
     ) {
         // The evidence of an exit or a stall names its cause.
-        let kind = |(reason, _): Failure| FailureKind { reason, cause: None };
+        let kind = |(reason, evidence): Failure| FailureKind { reason, cause: None, sentence: evidence.to_string() };
         let is_found = |kind: FailureKind| hunt.found.iter().any(|found| found.kind().covers(&kind));
         if trial.failure().is_some_and(|it| !it.0.lets_run_go_on() && is_found(kind(it))) {
             return record.result.set_failure(&mut record.failure, trial.failure());

@@ -10,6 +10,7 @@ use crate::node::shared::Shared;
 use splitbrain_core::node::external::{LogKind, LogLine, Surroundings};
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv, Stream};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_host::disk::{Disk, Image};
 use splitbrain_kernel::network::Packet;
 use std::cell::Cell;
@@ -27,6 +28,8 @@ pub struct Bench<'a> {
     pub shared: Shared,
     monitor: &'a Rc<Monitor>,
     pub now: Nanos,
+    /// How a server has ended, if that has stopped the bench.
+    pub ended: Option<Evidence>,
 }
 
 /// A machine, and what it has done on the bench.
@@ -74,7 +77,7 @@ impl<'a> Bench<'a> {
         monitor: &'a Rc<Monitor>,
     ) -> Result<Self, String> {
         let seats = configs.iter().map(|_| Seat::new(Vec::new())).collect();
-        let mut bench = Bench { configs, seats, shared, monitor, now: from.time };
+        let mut bench = Bench { configs, seats, shared, monitor, now: from.time, ended: None };
         for (node, random) in bench.nodes().into_iter().zip(streams) {
             bench.seats[node.index()].facts = from.assertions.get(node.index()).cloned().unwrap_or_default();
             bench.boot(node, *random, from.images.get(node.index()).cloned())?;
@@ -146,9 +149,11 @@ impl<'a> Bench<'a> {
                 }
                 Effect::Fact(Fact::Ended { .. }) if seat.may_end => {}
                 Effect::Fact(fact @ Fact::Ended { .. }) if self.monitor.allows_exits => seat.facts.push(fact),
-                Effect::Fact(Fact::Ended { how, .. } | Fact::Undecided { why: how }) => {
-                    return Err(format!("{node} {how}"));
+                Effect::Fact(Fact::Ended { how, .. }) => {
+                    let ended = self.ended.insert(phrase!("{node} {how}"));
+                    return Err(ended.to_string());
                 }
+                Effect::Fact(Fact::Undecided { why }) => return Err(format!("{node} {why}")),
                 Effect::Fact(Fact::Printed(line)) => seat.log.push(line),
                 Effect::Fact(fact) => seat.facts.push(fact),
                 Effect::Log(text) => seat.log.push(LogLine { kind: LogKind::Remark, text: text.into() }),
@@ -209,7 +214,7 @@ impl<'a> Bench<'a> {
         let Some(node) = late(self) else { return Ok(()) };
         let Seat { disk, facts, .. } = &self.seats[node.index()];
         let last_exit = facts.iter().rev().find_map(|fact| match fact {
-            Fact::Ended { how, .. } => Some(how.clone()),
+            Fact::Ended { how, .. } => Some(how.to_string()),
             _ => None,
         });
         let why = last_exit.or_else(|| self.server(node).waits_for(node, self.seats.len() as u32, disk));

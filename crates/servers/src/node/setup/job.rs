@@ -99,7 +99,8 @@ impl Server {
             Status::Waits(_) | Status::NeedsSpace => self.job = Some(job),
             Status::Ended(Exit::Code(0)) => disk::write_back(job.machine.dirty_pages(now), cx),
             status => {
-                let how = ending(status).unwrap_or_else(|why| why) + &self.plan.hint(&job.process.log.excerpt());
+                let how = ending(status).map_or_else(|why| why, |how| how.to_string())
+                    + &self.plan.hint(&job.process.log.excerpt());
                 cx.fact(Fact::Undecided { why: job.failure(&how) });
             }
         }

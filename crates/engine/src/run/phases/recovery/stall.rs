@@ -7,10 +7,11 @@ use crate::run::faults::Injector;
 use crate::run::phases::Recovery;
 use crate::run::phases::recovery::{lost, remains};
 use splitbrain_core::node::{Need, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 
 impl Recovery {
     /// Explains why the run has stalled: pending operations of clients, lagging nodes, and what each node waits for.
-    pub fn why_stalled(&self, world: &mut World, faults: &Injector) -> Vec<String> {
+    pub fn why_stalled(&self, world: &mut World, faults: &Injector) -> Vec<Evidence> {
         let lags = world.ask_oracle(|oracle| oracle.is_quiescent(&self.survivors)).err();
         let lags = lags.or_else(|| remains(world, faults, &self.survivors));
 
@@ -18,7 +19,7 @@ impl Recovery {
         reasons.extend(world.clients.unsettled());
         reasons.extend(lags);
         reasons.extend(NodeId::all(world.setup.nodes).map(|id| self.reason(world, faults, id)));
-        reasons.extend(DiskLoss::sentence(&world.cluster.judge.disk_losses));
+        reasons.extend(DiskLoss::sentence(&world.cluster.judge.disk_losses).map(|losses| phrase!("{losses}")));
         reasons
     }
 
@@ -49,39 +50,43 @@ impl Recovery {
 
     /// Returns the reason why no protocol could serve clients here, if there is one: too few nodes are left, or
     /// timeouts are too short.
-    fn hindrance(&self, world: &mut World, faults: &Injector) -> Option<String> {
+    fn hindrance(&self, world: &mut World, faults: &Injector) -> Option<Evidence> {
         let mut works = self.survivors.to_vec();
         for (works, slot) in works.iter_mut().zip(&world.cluster.slots) {
             *works &= slot.is_up;
         }
         if let Some(needed) = unmet_need(&world.setup.needs, &works) {
             let failed = self.outside(world, faults).join(", ");
-            return Some(format!("{TOO_FEW} are left: the protocol needs {needed}, and {failed} will not recover"));
+            return Some(evidence!(
+                TOO_FEW,
+                "too few nodes are left: the protocol needs {needed}, and {failed} will not recover"
+            ));
         }
 
         // If the membership can change, the oracle knows which nodes may be needed.
         let may_be_needed = world.setup.needs.is_empty() && lost(world, faults).contains(&true);
         if may_be_needed && !world.nodes.oracle().suffice(&works) {
-            return Some(format!("{TOO_FEW} may be left: {} will not recover", self.outside(world, faults).join(", ")));
+            let failed = self.outside(world, faults).join(", ");
+            return Some(evidence!(TOO_FEW, "too few nodes may be left: {failed} will not recover"));
         }
-        world.setup.too_short.clone()
+        world.setup.too_short.as_ref().map(|why| phrase!("{why}"))
     }
 
     /// Says what a node waits for, and which faults affect it.
-    fn reason(&self, world: &mut World, faults: &Injector, id: NodeId) -> String {
+    fn reason(&self, world: &mut World, faults: &Injector, id: NodeId) -> Evidence {
         let condition = self.condition(world, faults, id);
         if !world.cluster.is_up(id) {
-            return format!("{id}: {condition}");
+            return phrase!("{id}: {condition}");
         }
 
-        let mut reason = format!("{id}: {}", world.cluster.waits_for(id, &*world.nodes));
+        let mut reason = world.cluster.waits_for(id, &*world.nodes);
         if world.transport.blocks(id) {
             reason += "; its writes do not become durable";
         }
         if !condition.is_empty() {
             reason += &format!("; {condition}");
         }
-        reason
+        phrase!("{id}: {reason}")
     }
 }
 

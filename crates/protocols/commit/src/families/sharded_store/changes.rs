@@ -4,6 +4,7 @@ use super::invariants::Check;
 use super::oracle::Rules;
 use super::{Assignment, Edit, Group, Placement, Shard};
 use splitbrain_core::node::SortedSet;
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 
 const REQUESTED_CHANGE: usize = Check::RequestedChange as usize;
@@ -34,11 +35,15 @@ impl Changes {
 
         results.check(REQUESTED_CHANGE, self.owes_nothing());
         results.require(REQUESTED_CHANGE, number == self.next, || {
-            format!("the service has skipped request {} of the administrator", self.next + 1)
+            evidence!("skipped-request", "the service has skipped request {} of the administrator", self.next + 1)
         });
         if let Some(listed) = rules.changes.get(number) {
             results.require(REQUESTED_CHANGE, edit == *listed, || {
-                format!("request {} of the administrator is {listed:?}, but the service got {edit:?}", number + 1)
+                evidence!(
+                    "other-request",
+                    "request {} of the administrator is {listed:?}, but the service got {edit:?}",
+                    number + 1
+                )
             });
         }
 
@@ -47,8 +52,10 @@ impl Changes {
     }
 
     /// Checks that the service has ignored no request that it can execute.
-    pub fn owes_nothing(&self) -> Result<(), String> {
-        self.owed.map_or(Ok(()), |(edit, _)| Err(format!("the service has ignored the request {edit:?}")))
+    pub fn owes_nothing(&self) -> Result<(), Evidence> {
+        self.owed.map_or(Ok(()), |(edit, _)| {
+            Err(evidence!("ignored-request", "the service has ignored the request {edit:?}"))
+        })
     }
 
     /// Returns whether the latest request comes from a group, and not from the administrator.
@@ -57,15 +64,23 @@ impl Changes {
     }
 
     /// Checks a new configuration against the request before it. `change` is the reason that the node gives.
-    pub fn published(&mut self, old: &Assignment, new: &Assignment, change: &str, rules: &Rules) -> Result<(), String> {
+    pub fn published(
+        &mut self,
+        old: &Assignment,
+        new: &Assignment,
+        change: &str,
+        rules: &Rules,
+    ) -> Result<(), Evidence> {
         // A protocol that reports no requests gets only the checks of balance.
         let Some((edit, number)) = self.last else { return Ok(()) };
-        let wrong = |why: String| format!("configuration {} follows the request {edit:?}, but {why}", new.number);
+        let wrong = |why: Evidence| {
+            evidence!("wrong-configuration", "configuration {} follows the request {edit:?}, but {why}", new.number)
+        };
 
         let owed = self.owed.take();
-        ensure(is_possible(edit, old, rules), || wrong("this request is impossible".to_owned()))?;
-        ensure(owed == number.map(|number| (edit, number)), || wrong("it is not the turn of this request".to_owned()))?;
-        ensure(change == word(edit), || wrong(format!("its reason is `{change}`")))?;
+        ensure(is_possible(edit, old, rules), || wrong(phrase!("this request is impossible")))?;
+        ensure(owed == number.map(|number| (edit, number)), || wrong(phrase!("it is not the turn of this request")))?;
+        ensure(change == word(edit), || wrong(phrase!("its reason is `{change}`")))?;
         has_groups(edit, old, new).and_then(|()| has_owners(edit, old, new)).map_err(wrong)
     }
 }
@@ -91,7 +106,7 @@ fn is_possible(edit: Edit, old: &Assignment, rules: &Rules) -> bool {
 }
 
 /// Checks that only the named group has joined or left.
-fn has_groups(edit: Edit, old: &Assignment, new: &Assignment) -> Result<(), String> {
+fn has_groups(edit: Edit, old: &Assignment, new: &Assignment) -> Result<(), Evidence> {
     let stays = |group: &Group| edit != Edit::Leave(*group);
     let mut expected: SortedSet<Group> = old.groups.iter().copied().filter(stays).collect();
     if let Edit::Join(group) = edit {
@@ -99,16 +114,16 @@ fn has_groups(edit: Edit, old: &Assignment, new: &Assignment) -> Result<(), Stri
     }
 
     let is_right = new.groups.len() == expected.len() && expected.iter().all(|group| new.groups.contains(group));
-    ensure(is_right, || format!("it has the groups {:?} instead of {expected:?}", new.groups))
+    ensure(is_right, || phrase!("it has the groups {:?} instead of {expected:?}", new.groups))
 }
 
 /// Checks that no shard is lost or made up, and that `move` and `split` change only the named one.
-fn has_owners(edit: Edit, old: &Assignment, new: &Assignment) -> Result<(), String> {
+fn has_owners(edit: Edit, old: &Assignment, new: &Assignment) -> Result<(), Evidence> {
     let mut shards: SortedSet<Shard> = old.owners.keys().copied().collect();
     if let Edit::Split(shard) = edit {
         shards.insert(shard);
     }
-    ensure(new.owners.keys().eq(shards.iter()), || format!("it does not have exactly the shards {shards:?}"))?;
+    ensure(new.owners.keys().eq(shards.iter()), || phrase!("it does not have exactly the shards {shards:?}"))?;
 
     for (shard, owner) in &new.owners {
         let expected = match edit {
@@ -117,7 +132,7 @@ fn has_owners(edit: Edit, old: &Assignment, new: &Assignment) -> Result<(), Stri
             // Balancing may choose among equally good results; see `minimal-moves`.
             Edit::Join(_) | Edit::Leave(_) | Edit::Balance => continue,
         };
-        ensure(*owner == expected, || format!("it gives {shard} to {owner} instead of {expected}"))?;
+        ensure(*owner == expected, || phrase!("it gives {shard} to {owner} instead of {expected}"))?;
     }
     Ok(())
 }

@@ -51,7 +51,7 @@ pub(super) const PER_KEY: HistoryCheck<ShardedStore> = HistoryCheck {
             .flat_map(|(place, event)| steps(event, longest).map(move |step| (place, step)))
             .unzip();
         let mut checked = linearizable(&steps);
-        if let Err(Failure::Violated(_, last)) = &mut checked.verdict {
+        if let Err(Failure::Refuted(_, last)) = &mut checked.verdict {
             *last = origins[*last];
         }
         Checked { count: checked.keys, verdict: checked.verdict }

@@ -8,6 +8,7 @@ use super::{Assignment, Edit, Group, Placement, Shard, ShardFact, ShardedStore};
 use serde::Deserialize;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Digest, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::atomic_commit::Key;
 use splitbrain_families::replicated_log::{LogOracle, ReplicatedLog};
@@ -106,12 +107,11 @@ impl ShardOracle {
     }
 
     /// Adds the group to a sentence about its log, and replaces positions in the group by the names of the nodes.
-    fn in_group(&self, group: Group, text: &str) -> String {
-        let name = |word: &str| {
-            let place = word.parse::<NodeId>().ok()?;
-            group.members(self.rules.replicas, self.nodes).nth(place.index()).map(|node| node.to_string())
-        };
-        format!("in {group}: {}", with_words_replaced(text, name))
+    fn in_group(&self, group: Group, evidence: &Evidence) -> Evidence {
+        let member = |place: NodeId| group.members(self.rules.replicas, self.nodes).nth(place.index());
+        let name = |word: &str| Some(member(word.parse().ok()?)?.to_string());
+        let evidence = evidence.renamed(&|place| member(place).unwrap_or(place), &|it| with_words_replaced(it, name));
+        phrase!("in {group}: {evidence}")
     }
 
     fn in_log<'f>(
@@ -141,7 +141,12 @@ impl ShardOracle {
         };
 
         results.require(Check::Deterministic as usize, *other == hash, || {
-            format!("event {} of {} differs between {first} and {node}, which has {fact:?}", id.number, id.group)
+            evidence!(
+                "replicas-differ",
+                "event {} of {} differs between {first} and {node}, which has {fact:?}",
+                id.number,
+                id.group
+            )
         });
         true
     }
@@ -166,7 +171,7 @@ impl ShardOracle {
             }
             Remembers { group, shard, ref requests, .. } => {
                 let remembers = transactions.ranges.remembers(shard, requests, ownership.of(group));
-                results.check(Check::HandOff as usize, remembers.map_err(|why| format!("in {group}, {why}")));
+                results.check(Check::HandOff as usize, remembers.map_err(|why| phrase!("in {group}, {why}")));
             }
             Executed { request, ref op, ref reads, .. } => transactions.executed(request, op, reads, rules, results),
             Transaction { group, txn, ref stage, .. } => transactions.reached(group, txn, stage, rules, results),
@@ -244,7 +249,7 @@ impl Oracle<ShardedStore> for ShardOracle {
         self.ownership.counted()
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.ownership.is_quiescent()?;
         self.transactions.ranges.is_quiescent(self.ownership.latest(), &self.rules)?;
         self.among(survivors)

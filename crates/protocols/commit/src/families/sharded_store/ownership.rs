@@ -3,6 +3,7 @@
 use super::invariants::Check;
 use super::{Assignment, Group, Shard};
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::atomic_commit::Key;
 
@@ -45,7 +46,7 @@ impl Ownership {
     pub fn published(&mut self, new: &Assignment, change: &str, results: &mut CheckResults) {
         let (old, number) = (self.latest(), new.number);
         results.require(Check::InOrder as usize, number == old.number + 1, || {
-            format!("configuration {number} follows {}", old.number)
+            evidence!("skipped-number", "configuration {number} follows {}", old.number)
         });
         let moves = new.owners.iter().filter(|(shard, group)| old.find(**shard).1 != **group).count();
         let mut allowed = usize::from(change == "move");
@@ -58,14 +59,14 @@ impl Ownership {
             let is_even =
                 after.iter().all(|size| (share..=share + 1).contains(size)) && after.iter().sum::<usize>() == shards;
             results.require(Check::MinimalMoves as usize, is_even, || {
-                format!("in configuration {number}, the groups have {after:?} of {shards} shards")
+                evidence!("unbalanced", "in configuration {number}, the groups have {after:?} of {shards} shards")
             });
             // Each group can keep its share, and some groups can keep one more.
             let extra = before.iter().filter(|size| **size > share).count().min(shards % groups);
             allowed = shards - before.iter().map(|size| share.min(*size)).sum::<usize>() - extra;
         }
         results.require(Check::MinimalMoves as usize, moves <= allowed, || {
-            format!("configuration {number} moves {moves} shards, expected at most {allowed}")
+            evidence!("too-many-moves", "configuration {number} moves {moves} shards, expected at most {allowed}")
         });
         self.configurations.push(new.clone());
     }
@@ -73,7 +74,7 @@ impl Ownership {
     pub fn adopted(&mut self, group: Group, number: u32, results: &mut CheckResults) {
         let (old, new) = (self.of(group), self.configurations.get(number as usize));
         results.require(Check::InOrder as usize, number == old.number + 1 && new.is_some(), || {
-            format!("{group} went from configuration {} to {number}", old.number)
+            evidence!("skipped-configuration", "{group} went from configuration {} to {number}", old.number)
         });
         let is_open = |(shard, owner): &(&Shard, &Group)| {
             (**owner == group) != self.holders.get(*shard).is_some_and(|holder| holder.group == group)
@@ -82,7 +83,7 @@ impl Ownership {
         results.check(
             Check::InOrder as usize,
             open.map_or(Ok(()), |(shard, _)| {
-                Err(format!("{group} adopted configuration {number} before {shard} had moved"))
+                Err(evidence!("adopted-early", "{group} adopted configuration {number} before {shard} had moved"))
             }),
         );
         let Some(new) = new else { return };
@@ -95,21 +96,25 @@ impl Ownership {
         let frozen = Some((self.of(group).number, digest));
         let before = std::mem::replace(self.holder(shard), Holder { group, frozen });
         results.require(Check::OneOwner as usize, before.group == group, || {
-            format!("{group} froze {shard}, which {} has", before.group)
+            evidence!("frozen-by-other", "{group} froze {shard}, which {} has", before.group)
         });
     }
 
     pub fn received(&mut self, group: Group, shard: Shard, digest: u64, results: &mut CheckResults) {
         let (number, (_, owner)) = (self.of(group).number, self.of(group).find(shard));
         results.require(Check::OneOwner as usize, owner == group, || {
-            format!("{group} serves {shard}, but its configuration {number} assigns it to {owner}")
+            evidence!("not-the-owner", "{group} serves {shard}, but its configuration {number} assigns it to {owner}")
         });
         let Holder { group: sender, frozen } = std::mem::replace(self.holder(shard), Holder { group, frozen: None });
         results.require(Check::HandOff as usize, frozen == Some((number, digest)), || match frozen {
             Some((other, _)) if other == number => {
-                format!("{group} installed {shard} with other values or sessions than {sender} had frozen")
+                evidence!(
+                    "other-data",
+                    "{group} installed {shard} with other values or sessions than {sender} had frozen"
+                )
             }
-            Some(_) | None => format!(
+            Some(_) | None => evidence!(
+                "not-frozen",
                 "{group} installed {shard} in configuration {number}, but {sender} has not frozen it for this move"
             ),
         });
@@ -118,7 +123,7 @@ impl Ownership {
 
     pub fn deleted(&mut self, group: Group, shard: Shard, results: &mut CheckResults) {
         results.require(Check::Deletion as usize, self.holder(shard).group != group, || {
-            format!("{group} deleted {shard} before another group had installed it")
+            evidence!("deleted-early", "{group} deleted {shard} before another group had installed it")
         });
     }
 
@@ -127,13 +132,17 @@ impl Ownership {
         let (shard, owner) = own.find(position);
         let has_frozen = holder.group == group && holder.frozen.is_some() || owner != group;
         results.require(Check::Frozen as usize, !has_frozen, || {
-            format!("{group} served {key} after it had given up {shard}")
+            evidence!("served-after-move", "{group} served {key} after it had given up {shard}")
         });
         results.require(Check::OneOwner as usize, holder.group == group, || {
-            format!("{group} served {key} while {} has {shard}", holder.group)
+            evidence!("served-by-other", "{group} served {key} while {} has {shard}", holder.group)
         });
         results.require(Check::OneConfiguration as usize, config == own.number, || {
-            format!("{group} served {key} in configuration {}, for an operation of configuration {config}", own.number)
+            evidence!(
+                "other-configuration",
+                "{group} served {key} in configuration {}, for an operation of configuration {config}",
+                own.number
+            )
         });
     }
 
@@ -142,10 +151,10 @@ impl Ownership {
         self.adopted.values().map(|number| u64::from(*number)).sum()
     }
 
-    pub fn is_quiescent(&self) -> Result<(), String> {
+    pub fn is_quiescent(&self) -> Result<(), Evidence> {
         let arrived = |(shard, group): (&Shard, &Group)| {
             ensure(self.holders.get(shard) == Some(&Holder { group: *group, frozen: None }), || {
-                format!("{shard} has not arrived at {group}")
+                phrase!("{shard} has not arrived at {group}")
             })
         };
         self.latest().owners.iter().try_for_each(arrived)

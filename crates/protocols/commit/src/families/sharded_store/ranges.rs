@@ -3,6 +3,7 @@
 use super::oracle::Rules;
 use super::{Assignment, Group, Shard};
 use splitbrain_core::node::{ClientId, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::ensure;
 use splitbrain_families::atomic_commit::{Key, Step};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,12 +41,16 @@ impl Ranges {
     }
 
     /// Checks that a shard would recognise every request that it has executed, at any group and under any name.
-    pub fn remembers(&self, shard: Shard, known: &[RequestId], assignment: &Assignment) -> Result<(), String> {
+    pub fn remembers(&self, shard: Shard, known: &[RequestId], assignment: &Assignment) -> Result<(), Evidence> {
         let known: BTreeMap<ClientId, u32> = known.iter().map(|request| (request.client, request.sequence)).collect();
         for (_, sessions) in self.sessions.range(positions(shard, assignment)) {
             for (&client, &sequence) in sessions {
                 ensure(known.get(&client).is_some_and(|last| *last >= sequence), || {
-                    format!("{shard} has forgotten that it has executed {}", RequestId { client, sequence })
+                    evidence!(
+                        "forgotten-request",
+                        "{shard} has forgotten that it has executed {}",
+                        RequestId { client, sequence }
+                    )
                 })?;
             }
         }
@@ -53,33 +58,35 @@ impl Ranges {
     }
 
     /// Checks a leader's request for a split. It may lag, so its range may have more keys by now.
-    pub fn oversized(&mut self, group: Group, keys: &[Key], split: Shard, rules: &Rules) -> Result<(), String> {
+    pub fn oversized(&mut self, group: Group, keys: &[Key], split: Shard, rules: &Rules) -> Result<(), Evidence> {
         self.wanted.insert(split);
         let count = keys.iter().filter(|key| self.written.contains(&rules.position(**key))).count();
         ensure(rules.split_above.is_some_and(|most| count > most), || {
-            format!("{group} wants to split a range with only {count} keys")
+            evidence!("small-range", "{group} wants to split a range with only {count} keys")
         })?;
 
         let below = keys.iter().filter(|key| rules.position(**key) < split).count();
         ensure(below.abs_diff(keys.len() - below) <= 1, || {
-            format!("{group} wants to split {keys:?} at {split}, which is not the middle")
+            evidence!("uneven-split", "{group} wants to split {keys:?} at {split}, which is not the middle")
         })
     }
 
     /// Checks that a leader has asked for the shards that a new configuration adds.
-    pub fn were_wanted(&self, old: &Assignment, new: &Assignment) -> Result<(), String> {
+    pub fn were_wanted(&self, old: &Assignment, new: &Assignment) -> Result<(), Evidence> {
         let is_unwanted = |shard: &&Shard| !old.owners.contains_key(shard) && !self.wanted.contains(shard);
         let unwanted = new.owners.keys().find(is_unwanted);
-        unwanted.map_or(Ok(()), |shard| Err(format!("{shard} is split off, but no range was too large there")))
+        unwanted.map_or(Ok(()), |shard| {
+            Err(evidence!("unwanted-split", "{shard} is split off, but no range was too large there"))
+        })
     }
 
     /// Checks that no range has more than twice the permitted keys. A run need not wait for a split that has only just
     /// become due.
-    pub fn is_quiescent(&self, latest: &Assignment, rules: &Rules) -> Result<(), String> {
+    pub fn is_quiescent(&self, latest: &Assignment, rules: &Rules) -> Result<(), Evidence> {
         let Some(most) = rules.split_above else { return Ok(()) };
         for shard in latest.owners.keys() {
             let count = self.written.range(positions(*shard, latest)).count();
-            ensure(count <= 2 * most, || format!("{shard} has {count} keys and is not split"))?;
+            ensure(count <= 2 * most, || phrase!("{shard} has {count} keys and is not split"))?;
         }
         Ok(())
     }

@@ -9,6 +9,7 @@ use super::ranges::Ranges;
 use super::{Group, Shard, Stage};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::atomic_commit::{
     AtomicCommit, CommitFact, CommitOracle, Decision, Op, Part, Site, Step, Txn, Value,
@@ -57,7 +58,7 @@ impl Transactions {
 
         if let Some((_, evidence)) = &mut results.violated {
             let key = |word: &str| word.strip_prefix('s')?.parse::<u64>().ok().map(|number| format!("k{number}"));
-            *evidence = with_words_replaced(evidence, key);
+            *evidence = evidence.renamed(&|node| node, &|value| with_words_replaced(value, key));
         }
     }
 
@@ -93,7 +94,7 @@ impl Transactions {
             Stage::Prepared(steps, reads) => {
                 let before = self.parts.insert((txn, group), steps.clone());
                 results.require(Check::PreparedOnce as usize, before.is_none(), || {
-                    format!("{group} has prepared {txn} a second time")
+                    evidence!("prepared-twice", "{group} has prepared {txn} a second time")
                 });
                 self.prepared(txn, steps, reads, results);
             }

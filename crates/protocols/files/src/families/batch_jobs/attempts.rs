@@ -6,6 +6,7 @@ use super::Task;
 use super::checks::Check;
 use crate::families::chunked_files::{Op, Path, Reply};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 const STATES: usize = Check::TaskStates as usize;
@@ -27,7 +28,10 @@ impl Attempts {
     pub fn registered(&mut self, worker: NodeId, life: u32, results: &mut CheckResults) {
         let before = self.lives.insert(worker, life).unwrap_or(0);
         results.require(STATES, life >= before, || {
-            format!("the master used a message from life {life} of {worker}, although it knows life {before}")
+            evidence!(
+                "old-life",
+                "the master used a message from life {life} of {worker}, although it knows life {before}"
+            )
         });
     }
 
@@ -41,12 +45,16 @@ impl Attempts {
         results: &mut CheckResults,
     ) {
         results.require(STATES, meant == life, || {
-            format!("{worker} began {task} in life {life}, but the assignment is for life {meant}")
+            evidence!("other-life", "{worker} began {task} in life {life}, but the assignment is for life {meant}")
         });
 
         let before = self.latest[usize::from(matches!(task, Task::Reduce(_)))].replace(attempt);
         results.require(STATES, before < Some(attempt), || {
-            format!("{worker} began {task} as attempt {attempt:?}, which is not after {:?}", before.unwrap_or_default())
+            evidence!(
+                "old-attempt",
+                "{worker} began {task} as attempt {attempt:?}, which is not after {:?}",
+                before.unwrap_or_default()
+            )
         });
     }
 
@@ -62,7 +70,7 @@ impl Attempts {
     /// Checks that an attempt that runs to its end cleans up. One that is cancelled or crashes may leave its file.
     pub fn reduced(&self, worker: NodeId, file: Path, results: &mut CheckResults) {
         results.require(Check::CommitOnce as usize, !self.leftovers.contains(&file), || {
-            format!("{worker} lost the race to commit, but kept its temporary file {file}")
+            evidence!("kept-temporary-file", "{worker} lost the race to commit, but kept its temporary file {file}")
         });
     }
 }

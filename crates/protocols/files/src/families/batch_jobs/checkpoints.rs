@@ -5,6 +5,7 @@
 
 use super::checks::Check;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// What the checks know about the checkpoints.
@@ -37,7 +38,10 @@ impl Checkpoints {
         let is_timed = results.time().is_some_and(|time| time.clocks_are_true);
         let (true, Some((master, last)), Some(then)) = (is_timed, self.last, self.settling) else { return };
         results.require(Check::TaskStates as usize, last + period >= then, || {
-            format!("{master} has taken no checkpoint from {last} to {then}, but must do so every {period}")
+            evidence!(
+                "late-checkpoint",
+                "{master} has taken no checkpoint from {last} to {then}, but must do so every {period}"
+            )
         });
     }
 }

@@ -12,6 +12,7 @@ use super::{BatchJobs, JobFact, Program};
 use crate::families::chunked_files::{FileFact, FileOracle, Op, Reply, check_silence};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 
 /// The number of heartbeats that a worker may miss.
@@ -69,7 +70,7 @@ impl JobOracle {
         let is_same = |job: &Job| number == self.job && job.program == program && job.input.seed == seed;
         let is_right = if resumed { self.jobs.get(&number).is_none_or(is_same) } else { number > self.job };
         results.require(Check::TaskStates as usize, is_right, || {
-            format!("job {number} ({program}) began, but an earlier job has had this number")
+            evidence!("number-reused", "job {number} ({program}) began, but an earlier job has had this number")
         });
 
         if number != self.job {
@@ -145,7 +146,7 @@ impl JobOracle {
             JobFact::Mapped { job, task, pairs } => self.mapped(node, (job, task), pairs, results),
             JobFact::Skipped { line } => {
                 results.require(Check::MapOutput as usize, self.rules.bad_records.contains(&line), || {
-                    format!("the master skips record {line}, which is not bad")
+                    evidence!("good-record-skipped", "the master skips record {line}, which is not bad")
                 });
             }
             JobFact::Committed { job, task, ref maps, ref output } => {
@@ -226,7 +227,7 @@ impl Oracle<BatchJobs> for JobOracle {
         self.counts.clone().into_iter().collect()
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.files.is_quiescent(survivors)
     }
 

@@ -7,6 +7,7 @@ use super::reference::{Input, expected};
 use super::{Output, Program, Task};
 use crate::families::chunked_files::{Op, Path};
 use splitbrain_core::node::{RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use std::collections::BTreeMap;
 
@@ -39,17 +40,17 @@ impl Job {
     }
 
     /// Checks that an output is complete and right.
-    fn equals(&self, output: &Output) -> Result<(), String> {
+    fn equals(&self, output: &Output) -> Result<(), Evidence> {
         let mut found = Pairs::new();
         compare(output, &mut found, &self.reference)?;
         match self.reference.iter().find(|(key, _)| !found.contains_key(*key)) {
-            Some((key, value)) => Err(format!("key `{key}`: expected `{value}`, found nothing")),
+            Some((key, value)) => Err(phrase!("key `{key}`: expected `{value}`, found nothing")),
             None => Ok(()),
         }
     }
 
     /// Checks that each map task has contributed to a file as often as it should. Counts of words do not show this.
-    fn has_each_map_once(&self, output: &Output, records_per_map: u32) -> Result<(), String> {
+    fn has_each_map_once(&self, output: &Output, records_per_map: u32) -> Result<(), Evidence> {
         let mut surplus: SortedMap<u32, i64> = SortedMap::new();
         let mut count = |value: &str, step: i64| {
             for record in value.split([' ', '+']).filter_map(|number| number.parse::<u32>().ok()) {
@@ -62,8 +63,8 @@ impl Job {
         }
 
         match surplus.iter().find(|(_, surplus)| **surplus != 0) {
-            Some((map, ..0)) => Err(format!("lacks records of {}", Task::Map(*map))),
-            Some((map, _)) => Err(format!("has too many records of {}", Task::Map(*map))),
+            Some((map, ..0)) => Err(phrase!("lacks records of {}", Task::Map(*map))),
+            Some((map, _)) => Err(phrase!("has too many records of {}", Task::Map(*map))),
             None => Ok(()),
         }
     }
@@ -74,15 +75,15 @@ fn pairs(output: &Output) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// Adds lines to the output so far, and describes the first one that the reference does not have.
-fn compare(output: &Output, so_far: &mut Pairs, reference: &Pairs) -> Result<(), String> {
+fn compare(output: &Output, so_far: &mut Pairs, reference: &Pairs) -> Result<(), Evidence> {
     for (key, found) in pairs(output) {
         let Some(expected) = reference.get(key) else {
-            return Err(format!("key `{key}`: expected nothing, found `{found}`"));
+            return Err(phrase!("key `{key}`: expected nothing, found `{found}`"));
         };
         if let Some(first) = so_far.insert(key.to_owned(), found.to_owned()) {
-            return Err(format!("key `{key}`: expected `{expected}` once, found `{first}` and `{found}`"));
+            return Err(phrase!("key `{key}`: expected `{expected}` once, found `{first}` and `{found}`"));
         }
-        ensure(expected == found, || format!("key `{key}`: expected `{expected}`, found `{found}`"))?;
+        ensure(expected == found, || phrase!("key `{key}`: expected `{expected}`, found `{found}`"))?;
     }
     Ok(())
 }
@@ -96,7 +97,10 @@ impl JobOracle {
             let task = Task::Reduce(partition);
             let is_published = self.jobs.get(&job).is_some_and(|job| job.published.contains(&task));
             results.require(Check::CommitOnce as usize, !is_published, || {
-                format!("`{op}` changed the committed output of {task} of job {job}, which clients may be reading")
+                evidence!(
+                    "output-changed",
+                    "`{op}` changed the committed output of {task} of job {job}, which clients may be reading"
+                )
             });
         }
 
@@ -117,17 +121,19 @@ impl JobOracle {
         let name = format!("{task} of job {number} ({})", job.program);
 
         let is_first = job.published.insert(task);
-        results.require(Check::CommitOnce as usize, is_first, || format!("{name} was committed twice"));
+        results.require(Check::CommitOnce as usize, is_first, || {
+            evidence!("committed-twice", "{name} was committed twice")
+        });
         if !is_first {
             return;
         }
 
         let equal = compare(output, &mut job.visible, &job.reference);
-        results.check(Check::Reference as usize, equal.map_err(|why| format!("{name}: {why}")));
+        results.check(Check::Reference as usize, equal.map_err(|why| evidence!("wrong-output", "{name}: {why}")));
         let once = job.has_each_map_once(output, self.rules.records_per_map);
-        results.check(Check::ExactlyOnce as usize, once.map_err(|why| format!("{name} {why}")));
+        results.check(Check::ExactlyOnce as usize, once.map_err(|why| evidence!("wrong-records", "{name} {why}")));
         let is_sorted = pairs(output).is_sorted();
-        results.require(Check::Sorted as usize, is_sorted, || format!("{name} is not sorted: {output}"));
+        results.require(Check::Sorted as usize, is_sorted, || evidence!("unsorted", "{name} is not sorted: {output}"));
     }
 
     /// Verifies a worker's claim that it has committed a task. Without a file system, the claim is all there is.
@@ -142,7 +148,7 @@ impl JobOracle {
         if let (Some(_), Task::Reduce(partition)) = (&self.rules.file_system, task) {
             let stored = self.content(output_file(number, partition));
             results.require(Check::Reference as usize, stored == *output, || {
-                format!("{name} should have committed {output}, but its file contains {stored}")
+                evidence!("wrong-file", "{name} should have committed {output}, but its file contains {stored}")
             });
         } else {
             self.published(number, task, output, results);
@@ -151,10 +157,12 @@ impl JobOracle {
         let mut sorted = maps.to_vec();
         sorted.sort();
         results.require(Check::ExactlyOnce as usize, sorted.iter().copied().eq(0..self.rules.maps), || {
-            format!("{name} has used the map tasks {sorted:?}")
+            evidence!("wrong-inputs", "{name} has used the map tasks {sorted:?}")
         });
         let is_first = self.jobs.get_mut(&number).is_some_and(|job| job.claimed.insert(task));
-        results.require(Check::CommitOnce as usize, is_first, || format!("{name} was committed twice"));
+        results.require(Check::CommitOnce as usize, is_first, || {
+            evidence!("committed-twice", "{name} was committed twice")
+        });
     }
 
     /// Checks a reply. A new job must return the output of the job that has just run, and not that of an earlier one.
@@ -167,14 +175,19 @@ impl JobOracle {
 
         let equal = match (job, program) {
             (Some(job), _) => job.equals(output),
-            (None, Program::Reread(_)) => ensure(output.0.is_empty(), || format!("expected nothing, found {output}")),
-            (None, _) => Err(format!("no such job is running, but the reply is {output}")),
+            (None, Program::Reread(_)) => ensure(output.0.is_empty(), || phrase!("expected nothing, found {output}")),
+            (None, _) => Err(phrase!("no such job is running, but the reply is {output}")),
         };
-        results.check(Check::Reference as usize, equal.map_err(|why| format!("{request} ({program}): {why}")));
+        results.check(
+            Check::Reference as usize,
+            equal.map_err(|why| evidence!("wrong-output", "{request} ({program}): {why}")),
+        );
 
         if job.is_some_and(|job| job.program == Program::Sort) {
             let is_sorted = pairs(output).is_sorted();
-            results.require(Check::Sorted as usize, is_sorted, || format!("{request} is not sorted: {output}"));
+            results.require(Check::Sorted as usize, is_sorted, || {
+                evidence!("unsorted", "{request} is not sorted: {output}")
+            });
         }
     }
 }

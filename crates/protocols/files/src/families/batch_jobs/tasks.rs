@@ -6,6 +6,7 @@ use super::rules::Rules;
 use super::{Program, Task};
 use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::BTreeSet;
 use std::mem::discriminant;
@@ -100,23 +101,30 @@ impl JobOracle {
     fn check_state(&self, task: Task, worker: NodeId, results: &mut CheckResults) {
         let workers = self.tasks.running.get(&task).map_or(&[][..], Vec::as_slice);
         results.require(STATES, workers.len() < 2 && !workers.contains(&worker), || {
-            format!("{task} started at {worker}, although it runs at {workers:?}")
+            evidence!("already-running", "{task} started at {worker}, although it runs at {workers:?}")
         });
         results.require(STATES, !self.tasks.completed.contains(&task), || {
-            format!("{task} started although it is complete")
+            evidence!("already-complete", "{task} started although it is complete")
         });
 
         let earlier = self.tasks.first_open().filter(|first| *first < task && !is_same_kind(*first, task));
-        results
-            .check(STATES, earlier.map_or(Ok(()), |first| Err(format!("{task} started before {first} was complete"))));
+        results.check(
+            STATES,
+            earlier
+                .map_or(Ok(()), |first| Err(evidence!("started-early", "{task} started before {first} was complete"))),
+        );
     }
 
     fn check_backup(&self, task: Task, claimed: bool, results: &mut CheckResults) {
         let is_backup = self.tasks.running.contains_key(&task);
         let result = match (is_backup, self.tasks.ready()) {
-            _ if claimed != is_backup => Err(format!("the master is wrong about whether {task} is running already")),
-            (true, _) if self.rules.backups == Some(false) => Err(format!("{task} got a backup, but `backups` is off")),
-            (true, Some(idle)) => Err(format!("{task} got a backup, although {idle} is idle")),
+            _ if claimed != is_backup => {
+                Err(evidence!("wrong-about-backup", "the master is wrong about whether {task} is running already"))
+            }
+            (true, _) if self.rules.backups == Some(false) => {
+                Err(evidence!("needless-backup", "{task} got a backup, but `backups` is off"))
+            }
+            (true, Some(idle)) => Err(evidence!("needless-backup", "{task} got a backup, although {idle} is idle")),
             (true, None) | (false, _) => Ok(()),
         };
         results.check(Check::Backups as usize, result);
@@ -135,8 +143,12 @@ impl JobOracle {
             self.tasks.idle.range(Task::Map(file * per_file)..Task::Map((file + 1) * per_file)).next()
         });
         results.require(Check::Locality as usize, local.is_none() && !claimed, || match local {
-            Some(local) => format!("{worker} got {task}, although it stores the input of {local}, which is idle"),
-            None => format!("{worker} got {task} as a local task, but it does not store the input"),
+            Some(local) => {
+                evidence!("not-local", "{worker} got {task}, although it stores the input of {local}, which is idle")
+            }
+            None => {
+                evidence!("falsely-local", "{worker} got {task} as a local task, but it does not store the input")
+            }
         });
     }
 
@@ -150,7 +162,8 @@ impl JobOracle {
         let backup = || self.tasks.running.iter().find(lacks_backup).map(|(task, _)| *task);
 
         let possible = self.tasks.ready().or_else(backup);
-        let result = possible.map_or(Ok(()), |task| Err(format!("{worker} stays free, although it could run {task}")));
+        let result = possible
+            .map_or(Ok(()), |task| Err(evidence!("idle-worker", "{worker} stays free, although it could run {task}")));
         results.check(Check::Backups as usize, result);
     }
 
@@ -173,7 +186,7 @@ impl JobOracle {
     pub(super) fn reopened(&mut self, task: Task, results: &mut CheckResults) {
         let was_complete = self.tasks.completed.remove(&task);
         results.require(STATES, was_complete && matches!(task, Task::Map(_)), || {
-            format!("{task} was reopened, but it is not a completed map task")
+            evidence!("wrongly-reopened", "{task} was reopened, but it is not a completed map task")
         });
         self.tasks.idle.insert(task);
     }
@@ -188,7 +201,10 @@ impl JobOracle {
             // The count comes from the workers, so it does not depend on what the master remembers.
             let failures = self.failures.get(&(number, line)).copied().unwrap_or(0);
             results.require(Check::MapOutput as usize, failures >= 2, || {
-                format!("{task} skipped record {line} after {failures} of 2 failures in job {number}")
+                evidence!(
+                    "skipped-early",
+                    "{task} skipped record {line} after {failures} of 2 failures in job {number}"
+                )
             });
         }
 
@@ -197,7 +213,11 @@ impl JobOracle {
         let is_combined = combiner == Some(true) && job.program == Program::WordCount;
         let expected = if is_combined { keys.iter().collect::<LookupSet<_>>().len() } else { keys.len() };
         results.require(Check::MapOutput as usize, pairs as usize == expected, || {
-            format!("{task} of job {number} ({}) has emitted {pairs} pairs, expected {expected}", job.program)
+            evidence!(
+                "wrong-pairs",
+                "{task} of job {number} ({}) has emitted {pairs} pairs, expected {expected}",
+                job.program
+            )
         });
 
         let time = results.time().filter(|time| time.clocks_are_true && number == self.job);
@@ -205,7 +225,11 @@ impl JobOracle {
             let is_last = worker.index() + 1 == self.nodes as usize;
             let least = work.min * slowdown.filter(|_| is_last).map_or(1, u64::from);
             results.require(STATES, time.now >= *started + least, || {
-                format!("{worker} ended {task} after {}, expected at least {least}", (time.now - *started).rounded())
+                evidence!(
+                    "too-fast",
+                    "{worker} ended {task} after {}, expected at least {least}",
+                    (time.now - *started).rounded()
+                )
             });
         }
     }

@@ -2,6 +2,7 @@
 
 use super::{Block, Chunk};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::oracle::ensure;
 
 /// A version and a serial number.
@@ -97,32 +98,32 @@ impl KnownChunk {
     }
 
     /// Checks blocks against the mutations up to a version, of which the first `acknowledged` ones must be visible.
-    pub fn explains(&self, blocks: &[Block], size: usize, version: u32, acknowledged: u64) -> Result<(), String> {
+    pub fn explains(&self, blocks: &[Block], size: usize, version: u32, acknowledged: u64) -> Result<(), Evidence> {
         (0..size.max(blocks.len())).try_for_each(|place| {
             let found = blocks.get(place).map_or("", |block| block);
             for (_, mutation) in self.mutations.range(..=(version, u32::MAX)).rev() {
                 match mutation.block(place) {
                     Some(block) if **block == *found => return Ok(()),
                     Some(block) if mutation.acknowledged.is_some_and(|number| number <= acknowledged) => {
-                        return Err(format!("block {place} is {found:?}, although {block:?} was acknowledged"));
+                        return Err(phrase!("block {place} is {found:?}, although {block:?} was acknowledged"));
                     }
                     Some(_) | None => {}
                 }
             }
-            ensure(found.is_empty(), || format!("block {place} is {found:?}, which nobody wrote there"))
+            ensure(found.is_empty(), || phrase!("block {place} is {found:?}, which nobody wrote there"))
         })
     }
 
     /// Checks that a replica has changed by exactly its next mutation.
-    pub fn applied(&mut self, node: NodeId, order: Order, blocks: &[Block]) -> Result<(), String> {
+    pub fn applied(&mut self, node: NodeId, order: Order, blocks: &[Block]) -> Result<(), Evidence> {
         let (before, old) = self.replicas.get(&node).map_or(((0, 0), &[][..]), |old| (old.order, &old.blocks));
-        ensure(before == (order.0, order.1 - 1), || format!("its last one was {} of version {}", before.1, before.0))?;
+        ensure(before == (order.0, order.1 - 1), || phrase!("its last one was {} of version {}", before.1, before.0))?;
 
         let mutation = self.mutations.get_mut(&order).ok_or("no primary has ordered it")?;
         mutation.applied_at.insert(node);
 
         let expected = (0..old.len().max(mutation.offset as usize + mutation.blocks.len()))
             .map(|place| mutation.block(place).or(old.get(place)).map_or("", |block| block));
-        ensure(expected.eq(blocks.iter().map(|block| &**block)), || format!("it changed {old:?} to {blocks:?}"))
+        ensure(expected.eq(blocks.iter().map(|block| &**block)), || phrase!("it changed {old:?} to {blocks:?}"))
     }
 }

@@ -8,6 +8,7 @@ use super::chunks::{Mutation, Order};
 use super::oracle::FileOracle;
 use super::{Block, Chunk};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedSet};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The part of a request that concerns one chunk, under one lease.
@@ -23,7 +24,10 @@ pub(super) struct Admission {
 pub(super) fn check_claim(node: NodeId, claimed: Nanos, earliest: Nanos, results: &mut CheckResults) {
     let Some(now) = results.true_time() else { return };
     results.require(Check::OneLease as usize, (earliest..=now).contains(&claimed), || {
-        format!("{node} counts a lease with the time {claimed}, but the true time was from {earliest} to {now}")
+        evidence!(
+            "false-time",
+            "{node} counts a lease with the time {claimed}, but the true time was from {earliest} to {now}"
+        )
     });
 }
 
@@ -39,13 +43,13 @@ impl FileOracle {
         let lease = self.rules.lease;
         let known = self.chunk(chunk);
         results.require(Check::NoStaleReplica as usize, known.versions.contains_key(&version), || {
-            format!("{master} granted a lease on {chunk} before it had logged version {version}")
+            evidence!("unlogged-version", "{master} granted a lease on {chunk} before it had logged version {version}")
         });
 
         // Version 0 stands for a lease that this master has taken back.
         let own = known.granted.insert(master, (version, at + lease));
         results.require(Check::OneLease as usize, own.is_some_and(|(old, _)| old == 0 || old == version), || {
-            format!("{master} granted a lease on {chunk} without ending the previous one")
+            evidence!("two-leases", "{master} granted a lease on {chunk} without ending the previous one")
         });
         check_claim(master, at, since, results);
 
@@ -65,7 +69,11 @@ impl FileOracle {
         if let Some((version, until)) = known.granted.insert(master, (0, Nanos::ZERO)).or(inherited) {
             let has_ended = at >= until || known.released.contains(&version) || known.files == 0;
             results.require(Check::OneLease as usize, has_ended, || {
-                format!("{master} took the lease on {chunk} back {} before it ended", (until - at).rounded())
+                evidence!(
+                    "reclaimed-early",
+                    "{master} took the lease on {chunk} back {} before it ended",
+                    (until - at).rounded()
+                )
             });
         }
         check_claim(master, at, took_over, results);
@@ -77,7 +85,11 @@ impl FileOracle {
         let version = known.version();
         let (Some(now), Some(&end)) = (results.true_time(), known.usable.get(&version)) else { return };
         results.require(Check::OneLease as usize, now >= end || known.released.contains(&version), || {
-            format!("{chunk} got a new version {} before the lease for version {version} ended", (end - now).rounded())
+            evidence!(
+                "new-version-early",
+                "{chunk} got a new version {} before the lease for version {version} ended",
+                (end - now).rounded()
+            )
         });
     }
 
@@ -93,13 +105,19 @@ impl FileOracle {
         let known = self.chunk(chunk);
         let is_in_time = known.usable.get(&version).is_some_and(|end| at + margin < *end);
         results.require(Check::OneLease as usize, is_in_time && !known.released.contains(&version), || {
-            format!("{node} ordered a mutation of {chunk} after its lease for version {version} had ended")
+            evidence!(
+                "lease-ended",
+                "{node} ordered a mutation of {chunk} after its lease for version {version} had ended"
+            )
         });
         results.require(Check::OneLease as usize, known.servers_of(version).first() == Some(&node), || {
-            format!("{node} ordered a mutation of {chunk}, but it is not the primary of version {version}")
+            evidence!(
+                "not-primary",
+                "{node} ordered a mutation of {chunk}, but it is not the primary of version {version}"
+            )
         });
         results.require(Check::CopyOnWrite as usize, !known.shared.contains(&version), || {
-            format!("{node} changes {chunk}, which a snapshot shares")
+            evidence!("shared-chunk", "{node} changes {chunk}, which a snapshot shares")
         });
     }
 
@@ -108,7 +126,10 @@ impl FileOracle {
         let Admission { chunk, version, request, .. } = admission;
         let is_new = self.admitted.entry(node).or_default().insert(admission);
         results.require(Check::SerialOrder as usize, is_new, || {
-            format!("{node} ordered {request} twice under its lease for version {version} of {chunk}")
+            evidence!(
+                "ordered-twice",
+                "{node} ordered {request} twice under its lease for version {version} of {chunk}"
+            )
         });
         self.used.entry(node).or_default().insert((chunk, version));
     }
@@ -123,7 +144,10 @@ impl FileOracle {
     pub(super) fn extending(&mut self, node: NodeId, leases: u32, results: &mut CheckResults) {
         let used = self.used.remove(&node).map_or(0, |used| used.len());
         results.require(Check::OneLease as usize, leases as usize == used, || {
-            format!("{node} asks to extend {leases} leases, but it has used {used} since its last heartbeat")
+            evidence!(
+                "unused-leases",
+                "{node} asks to extend {leases} leases, but it has used {used} since its last heartbeat"
+            )
         });
     }
 
@@ -142,13 +166,13 @@ impl FileOracle {
 
         if blocks.iter().all(|block| block.is_empty()) {
             results.require(Check::AtomicAppend as usize, is_at_end && end == self.rules.chunk_size, || {
-                format!("{node} padded blocks {offset}..{end} of {chunk}, which has {length} blocks")
+                evidence!("wrong-padding", "{node} padded blocks {offset}..{end} of {chunk}, which has {length} blocks")
             });
         }
         for block in blocks.iter().filter(|block| !block.is_empty()) {
             let requested = self.requested.get(block).copied();
             results.require(Check::Regions as usize, requested.is_some(), || {
-                format!("{node} wrote {block:?} to {chunk}, which no client has asked for")
+                evidence!("unrequested", "{node} wrote {block:?} to {chunk}, which no client has asked for")
             });
             check_claim(node, at, requested.unwrap_or_default(), results);
         }
@@ -157,7 +181,7 @@ impl FileOracle {
             Mutation { offset, blocks: blocks.to_vec(), is_at_end, applied_at: SortedSet::new(), acknowledged: None };
         let is_new = self.chunk(chunk).mutations.insert(order, mutation).is_none();
         results.require(Check::SerialOrder as usize, is_new, || {
-            format!("two mutations of {chunk} have number {} in version {}", order.1, order.0)
+            evidence!("number-reused", "two mutations of {chunk} have number {} in version {}", order.1, order.0)
         });
     }
 }

@@ -3,6 +3,7 @@
 use super::checks::Check;
 use super::oracle::FileOracle;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 
@@ -12,7 +13,10 @@ pub(super) const PATIENCE: u64 = 4;
 /// Checks that a master relies on a silent node for fewer than `limit` heartbeats.
 pub(crate) fn check_silence(master: NodeId, node: NodeId, heartbeats: u64, limit: u64, results: &mut CheckResults) {
     results.require(Check::FailureDetected as usize, heartbeats < limit, || {
-        format!("{master} relies on {node} after {heartbeats} silent heartbeats, expected fewer than {limit}")
+        evidence!(
+            "silent-server",
+            "{master} relies on {node} after {heartbeats} silent heartbeats, expected fewer than {limit}"
+        )
     });
 }
 
@@ -62,8 +66,11 @@ impl FileOracle {
         let master = self.master(node);
         let is_up_to_date = !annotates || master.elected_at.is_some_and(|needed| index >= needed);
         results.require(Check::Namespace as usize, is_up_to_date, || match master.elected_at {
-            Some(needed) => format!("{node} began to act at position {index} of the log, expected at least {needed}"),
-            None => format!("{node} began to act, although it does not lead the log"),
+            Some(needed) => evidence!(
+                "behind-log",
+                "{node} began to act at position {index} of the log, expected at least {needed}"
+            ),
+            None => evidence!("not-leader", "{node} began to act, although it does not lead the log"),
         });
         master.took_over = Some((at, index));
         master.applied = index;
@@ -78,7 +85,7 @@ impl FileOracle {
         let is_shadow = !self.rules.is_master(node);
         let before = std::mem::replace(&mut self.master(node).applied, index);
         results.require(Check::FreshLocations as usize, is_shadow && index >= before, || {
-            format!("{node} replaced its metadata of position {before} with a copy of position {index}")
+            evidence!("older-copy", "{node} replaced its metadata of position {before} with a copy of position {index}")
         });
     }
 
@@ -95,7 +102,7 @@ impl FileOracle {
         let latest = self.master(node).heard.entry(server).or_default();
         results.require(Check::FreshLocations as usize, !is_complete || stamp >= *latest, || {
             let [old, new] = [stamp, *latest].map(|(life, number)| format!("report {number} of life {life}"));
-            format!("{node} took the replicas of {server} from {old}, although it knows {new}")
+            evidence!("old-report", "{node} took the replicas of {server} from {old}, although it knows {new}")
         });
         *latest = stamp.max(*latest);
     }
@@ -105,7 +112,10 @@ impl FileOracle {
         let is_shadow = self.rules.shadow_masters().contains(&node.index());
         let master = self.master(node);
         results.require(Check::FreshLocations as usize, is_shadow || master.took_over.is_some(), || {
-            format!("{node} answered {request}, although it is neither an acting master nor a shadow master")
+            evidence!(
+                "not-master",
+                "{node} answered {request}, although it is neither an acting master nor a shadow master"
+            )
         });
 
         let applied = master.applied;

@@ -5,6 +5,7 @@ use super::oracle::FileOracle;
 use super::{Chunk, Op, Path, Reply};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,7 +61,7 @@ impl FileOracle {
         let open = self.requests.get(&request).filter(|open| open.result.is_none());
         results.require(Check::Namespace as usize, open.is_some(), || {
             let why = if self.requests.contains_key(&request) { "twice" } else { "although nobody has asked for it" };
-            format!("{request} was executed {why}")
+            evidence!("wrong-execution", "{request} was executed {why}")
         });
         let Some(op) = open.map(|open| open.op.clone()) else { return };
 
@@ -73,7 +74,10 @@ impl FileOracle {
         let path = place.0;
         let is_new = self.namespace.files.contains_key(&path) && !self.chunks.contains_key(&chunk);
         results.require(Check::Namespace as usize, is_new, || {
-            format!("{chunk} was added to {path}, but the file does not exist or the handle is not new")
+            evidence!(
+                "wrong-allocation",
+                "{chunk} was added to {path}, but the file does not exist or the handle is not new"
+            )
         });
 
         let Some(parent) = self.link(place, chunk) else { return };
@@ -82,7 +86,7 @@ impl FileOracle {
         original.children.push(chunk);
         let mutations = original.mutations.clone();
         results.require(Check::CopyOnWrite as usize, was_shared, || {
-            format!("{chunk} replaces {parent} in {path}, although no snapshot shares it")
+            evidence!("needless-copy", "{chunk} replaces {parent} in {path}, although no snapshot shares it")
         });
 
         let copy = self.chunk(chunk);

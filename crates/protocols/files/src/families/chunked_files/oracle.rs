@@ -11,6 +11,7 @@ use super::rules::Rules;
 use super::{Block, Chunk, ChunkedFiles, FileFact, Op, Path, Reply};
 use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::replicated_log::LogOracle;
 
@@ -104,7 +105,11 @@ impl FileOracle {
     fn check_age(&self, node: NodeId, age: Nanos, results: &mut CheckResults) {
         let limit = self.rules.cache;
         results.require(Check::FreshLocations as usize, age <= limit, || {
-            format!("{node} used locations that were {} old, expected at most {limit}", age.rounded())
+            evidence!(
+                "old-locations",
+                "{node} used locations that were {} old, expected at most {limit}",
+                age.rounded()
+            )
         });
     }
 
@@ -231,7 +236,10 @@ impl Oracle<ChunkedFiles> for FileOracle {
                 let is_too_long = |(op, _): (&Op, _)| matches!(op, Op::Append(_, record) if record.len() > size);
                 let is_right = !self.rules.annotates || self.request(request).is_none_or(is_too_long);
                 results.require(Check::AtomicAppend as usize, is_right, || {
-                    format!("{request} was refused ({why}), but it is not a record that exceeds a chunk")
+                    evidence!(
+                        "wrong-refusal",
+                        "{request} was refused ({why}), but it is not a record that exceeds a chunk"
+                    )
                 });
             }
             Observed::Answered(..) | Observed::Restarted(_) => {}
@@ -256,16 +264,16 @@ impl Oracle<ChunkedFiles> for FileOracle {
         result.map(|_| Check::Namespace as usize)
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         if let Some(Unsettled { chunk, current, goal, garbage }) = self.unsettled(survivors).next() {
             return Err(if current == 0 && goal > 0 {
-                format!("{chunk} cannot be restored: each of its replicas is damaged, stale or unreachable")
+                phrase!("{chunk} cannot be restored: each of its replicas is damaged, stale or unreachable")
             } else {
-                format!("{chunk} has {current} of {goal} replicas, and {garbage} that should be deleted")
+                phrase!("{chunk} has {current} of {goal} replicas, and {garbage} that should be deleted")
             });
         }
         if let Some(shadow) = self.lagging_shadows(survivors).next() {
-            return Err(format!("the shadow master {shadow} has old metadata"));
+            return Err(phrase!("the shadow master {shadow} has old metadata"));
         }
         self.log.is_quiescent(&survivors[..self.rules.masters])
     }

@@ -5,6 +5,7 @@ use super::chunks::{KnownChunk, Order, Replica, Version};
 use super::oracle::FileOracle;
 use super::{Block, Chunk};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// A server must find its damaged replicas in the end if it has at most this many. With more, a round of checksums
@@ -40,7 +41,10 @@ impl Clones {
 /// reached it, so the numbers are its own.
 pub(super) fn check_priority(master: NodeId, chunk: Chunk, replicas: u32, fewest: u32, results: &mut CheckResults) {
     results.require(Check::CloneLimits as usize, replicas <= fewest, || {
-        format!("{master} clones {chunk}, which has {replicas} replicas, while a chunk with {fewest} waits")
+        evidence!(
+            "wrong-priority",
+            "{master} clones {chunk}, which has {replicas} replicas, while a chunk with {fewest} waits"
+        )
     });
 }
 
@@ -64,7 +68,10 @@ impl FileOracle {
         let size = self.rules.chunk_size;
         let index = self.namespace.index;
         results.require(Check::NoStaleReplica as usize, version > self.chunk(chunk).version(), || {
-            format!("{chunk} got version {version} again, so a replica that is left out looks current")
+            evidence!(
+                "version-reused",
+                "{chunk} got version {version} again, so a replica that is left out looks current"
+            )
         });
         self.check_lease_is_over(chunk, results);
 
@@ -76,11 +83,12 @@ impl FileOracle {
 
         for node in replicas {
             results.require(Check::NoStaleReplica as usize, known.reached.get(node) >= Some(&version), || {
-                format!("version {version} of {chunk} was logged before {node} had it")
+                evidence!("logged-early", "version {version} of {chunk} was logged before {node} had it")
             });
             let Some(replica) = known.replicas.get(node) else { continue };
             let explained = known.explains(&replica.blocks, size, version.max(replica.order.0), u64::MAX);
-            let explained = explained.map_err(|why| format!("{node} has a current replica of {chunk}, but {why}"));
+            let explained = explained
+                .map_err(|why| evidence!("wrong-replica", "{node} has a current replica of {chunk}, but {why}"));
             results.check(Check::Regions as usize, explained);
         }
 
@@ -89,7 +97,10 @@ impl FileOracle {
         let running = self.clones.entry(master).or_default().end(chunk, is_clone);
         if let (Some(running), Some(limit)) = (running, self.rules.clones) {
             results.require(Check::CloneLimits as usize, running <= limit, || {
-                format!("{master} ran {running} clones at a time, including one of {chunk}, expected at most {limit}")
+                evidence!(
+                    "too-many-clones",
+                    "{master} ran {running} clones at a time, including one of {chunk}, expected at most {limit}"
+                )
             });
         }
     }
@@ -103,7 +114,10 @@ impl FileOracle {
 
         let is_right = count == replicas.len() && (least..=copies).contains(&count);
         results.require(Check::ReplicaCount as usize, is_right, || {
-            format!("version {version} of {chunk} is on {replicas:?}, expected {least} to {copies} different servers")
+            evidence!(
+                "wrong-replica-count",
+                "version {version} of {chunk} is on {replicas:?}, expected {least} to {copies} different servers"
+            )
         });
     }
 
@@ -117,7 +131,10 @@ impl FileOracle {
         for replica in replicas {
             let is_current = self.chunk(chunk).reached.get(replica) >= Some(&version);
             results.require(Check::NoStaleReplica as usize, is_current, || {
-                format!("{node} sent a client to {replica}, which lacks version {version} of {chunk}")
+                evidence!(
+                    "stale-replica",
+                    "{node} sent a client to {replica}, which lacks version {version} of {chunk}"
+                )
             });
         }
     }
@@ -139,7 +156,9 @@ impl FileOracle {
         match blocks {
             Some(blocks) if serial > 0 => {
                 let applied = known.applied(node, order, blocks);
-                let applied = applied.map_err(|why| format!("{node} applied mutation {serial} of {chunk}, but {why}"));
+                let applied = applied.map_err(|why| {
+                    evidence!("wrong-mutation", "{node} applied mutation {serial} of {chunk}, but {why}")
+                });
                 results.check(Check::SerialOrder as usize, applied);
             }
             // If one server has only raised its version, a whole replica with that version is a clone.
@@ -148,7 +167,7 @@ impl FileOracle {
                 if let (Some(now), Some(announced), Some(least)) = (now, announced, clone_time) {
                     results.require(Check::CloneLimits as usize, now >= announced + least, || {
                         let took = (now - announced).rounded();
-                        format!("the clone of {chunk} at {node} took {took}, expected at least {least}")
+                        evidence!("fast-clone", "the clone of {chunk} at {node} took {took}, expected at least {least}")
                     });
                 }
             }
@@ -184,12 +203,15 @@ impl FileOracle {
 
         if corrupt {
             results.require(Check::Garbage as usize, replica.is_damaged || !self.rules.annotates, || {
-                format!("{node} deleted its replica of {chunk} as corrupt, but nothing has damaged it")
+                evidence!(
+                    "falsely-corrupt",
+                    "{node} deleted its replica of {chunk} as corrupt, but nothing has damaged it"
+                )
             });
         } else {
             let is_stale = replica.order.0 < known.version();
             results.require(Check::Garbage as usize, is_stale || !self.is_needed(known), || {
-                format!("{node} deleted a current replica of {chunk}")
+                evidence!("current-deleted", "{node} deleted a current replica of {chunk}")
             });
         }
     }

@@ -5,6 +5,7 @@ use super::namespace::Place;
 use super::oracle::{FileOracle, Request};
 use super::{Block, Chunk, Extent, Op, Path, Reply};
 use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 
 impl FileOracle {
@@ -37,8 +38,8 @@ impl FileOracle {
     ) {
         let Request { op, result, .. } = request;
         results.require(Check::Namespace as usize, result.as_ref() == Some(reply), || match result {
-            Some(expected) => format!("{id} (`{op}`) returned `{reply}`, expected `{expected}`"),
-            None => format!("{id} (`{op}`) returned `{reply}` before it was in the log"),
+            Some(expected) => evidence!("wrong-reply", "{id} (`{op}`) returned `{reply}`, expected `{expected}`"),
+            None => evidence!("not-in-log", "{id} (`{op}`) returned `{reply}` before it was in the log"),
         });
 
         if let Op::Create(path) | Op::Delete(path) | Op::Rename(path, _) | Op::Snapshot(path, _) = *op
@@ -59,14 +60,16 @@ impl FileOracle {
     ) {
         let op = &request.op;
         let explained = match self.chunks.get(&chunk) {
-            None => Err("no file has ever had this chunk".to_owned()),
+            None => Err(phrase!("no file has ever had this chunk")),
             Some(known) if known.reached.values().all(|reached| *reached < version) && version > 0 => {
-                Err(format!("no server has version {version}"))
+                Err(phrase!("no server has version {version}"))
             }
             Some(known) => known.explains(blocks, self.rules.chunk_size, version, request.acknowledged_before),
         };
-        results
-            .check(Check::Regions as usize, explained.map_err(|why| format!("{id} (`{op}`) read {chunk}, but {why}")));
+        results.check(
+            Check::Regions as usize,
+            explained.map_err(|why| evidence!("wrong-read", "{id} (`{op}`) read {chunk}, but {why}")),
+        );
     }
 
     /// Checks that the extents of a write or an append contain its data, and marks them as acknowledged.
@@ -95,23 +98,33 @@ impl FileOracle {
             let servers = known.servers_of(order.0);
             for node in servers.iter().chain(replicas) {
                 results.require(Check::Everywhere as usize, mutation.applied_at.contains(node), || {
-                    format!("{id} was acknowledged before {node} had applied it to {chunk}")
+                    evidence!("acknowledged-early", "{id} was acknowledged before {node} had applied it to {chunk}")
                 });
             }
             results.require(Check::Everywhere as usize, servers.iter().all(|node| replicas.contains(node)), || {
-                format!("the reply to {id} names {replicas:?} as the servers of {chunk}, expected {servers:?}")
+                evidence!(
+                    "wrong-servers",
+                    "the reply to {id} names {replicas:?} as the servers of {chunk}, expected {servers:?}"
+                )
             });
 
             if start.is_none() {
                 let fits = offset as usize + data.len() <= size;
                 results.require(Check::AtomicAppend as usize, mutation.is_at_end && fits, || {
-                    format!("{id} was appended to {chunk} at {offset}, where {} blocks are not free", data.len())
+                    evidence!(
+                        "not-free",
+                        "{id} was appended to {chunk} at {offset}, where {} blocks are not free",
+                        data.len()
+                    )
                 });
             }
         }
 
         results.require(Check::Everywhere as usize, written == data, || {
-            format!("{id} was acknowledged, but its place in {path} received {written:?} instead of {data:?}")
+            evidence!(
+                "wrong-data",
+                "{id} was acknowledged, but its place in {path} received {written:?} instead of {data:?}"
+            )
         });
     }
 
@@ -136,39 +149,42 @@ impl FileOracle {
         match self.caches.age(node, request, oldest).filter(|_| self.is_located_since(op, reply, 0).is_ok()) {
             Some(age) => results.require(Check::FreshLocations as usize, false, || {
                 let (age, limit) = (age.rounded(), self.rules.cache);
-                format!(
+                evidence!(
+                    "wrong-reply",
                     "{id} (`{op}`) returned `{reply}`, but {why}; the last such location at {node} was {age} old, and \
                      `cache` is {limit}"
                 )
             }),
             None => {
                 let check = if matches!(op, Op::Read(..)) { Check::Regions } else { Check::Everywhere };
-                results.require(check as usize, false, || format!("{id} (`{op}`) returned `{reply}`, but {why}"));
+                results.require(check as usize, false, || {
+                    evidence!("wrong-reply", "{id} (`{op}`) returned `{reply}`, but {why}")
+                });
             }
         }
     }
 
     /// Checks that the chunks of a reply have been in the right places since a position in the log.
-    fn is_located_since(&self, op: &Op, reply: &Reply, index: u64) -> Result<(), String> {
+    fn is_located_since(&self, op: &Op, reply: &Reply, index: u64) -> Result<(), Evidence> {
         match (op, reply) {
             (&Op::Read(path, position), &Reply::Data(chunk, version, _)) => {
                 match self.oldest_version((path, position), chunk, index) {
-                    None => Err(format!("{chunk} is not at this place")),
-                    Some(needed) if version < needed => Err(format!("the data there has at least version {needed}")),
+                    None => Err(phrase!("{chunk} is not at this place")),
+                    Some(needed) if version < needed => Err(phrase!("the data there has at least version {needed}")),
                     Some(_) => Ok(()),
                 }
             }
             (&Op::Write(path, offset, _), Reply::Written(extents)) => {
                 for (position, Extent { chunk, .. }) in (offset / self.rules.chunk_size as u32..).zip(extents) {
                     if self.namespace.since((path, position), index).all(|(found, _)| found != *chunk) {
-                        return Err(format!("{chunk} is not chunk {position} of {path}"));
+                        return Err(phrase!("{chunk} is not chunk {position} of {path}"));
                     }
                 }
                 Ok(())
             }
             (&Op::Append(path, _), Reply::Written(extents)) => {
                 let misplaced = extents.iter().find(|extent| !self.namespace.was_last(extent.chunk, path, index));
-                misplaced.map_or(Ok(()), |extent| Err(format!("{} is not the last chunk of {path}", extent.chunk)))
+                misplaced.map_or(Ok(()), |extent| Err(phrase!("{} is not the last chunk of {path}", extent.chunk)))
             }
             _ => Ok(()),
         }

@@ -3,6 +3,7 @@
 use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{Fence, Lock, Owner};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The number of clients that the oracle remembers as inside a critical section. Crashed ones never leave. If one of
@@ -66,7 +67,10 @@ impl Counters {
         if self.fencing == Some(true) && !self.has_lost {
             results.require(place::TOKENS_ENFORCED, counter.is_open_to(fence, owner), || {
                 let (highest, other) = counter.highest.unwrap_or((fence, owner));
-                format!("{node} admitted {owner} to {lock} with the token {fence}, after {other} with {highest}")
+                evidence!(
+                    "old-token-admitted",
+                    "{node} admitted {owner} to {lock} with the token {fence}, after {other} with {highest}"
+                )
             });
         }
         if counter.is_open_to(fence, owner) {
@@ -90,7 +94,7 @@ impl Counters {
         let is_old = self.counters.get(&lock).is_some_and(|counter| !counter.is_open_to(fence, owner));
         results.require(place::TOKENS_ENFORCED, fencing && is_old, || {
             let why = if fencing { "no other client has entered with one as high" } else { "fencing is off" };
-            format!("the resource rejected the token {fence} of {owner} for {lock}, but {why}")
+            evidence!("wrongly-rejected", "the resource rejected the token {fence} of {owner} for {lock}, but {why}")
         });
     }
 
@@ -101,7 +105,7 @@ impl Counters {
         let repeated = last.filter(|(last, _)| *last >= request.sequence);
         results.require(place::COUNTED_ONCE, repeated.is_none(), || {
             let (last, _) = repeated.unwrap_or_default();
-            format!("{request} was executed after {} had executed request {last}", request.client)
+            evidence!("old-request", "{request} was executed after {} had executed request {last}", request.client)
         });
 
         // A schedule of bare facts has no requests to compare with.
@@ -113,7 +117,7 @@ impl Counters {
             None => false,
         };
         results.require(place::REPLIES_MATCH_COUNTER, is_asked, || {
-            format!("the resource incremented {lock} for {request}, but no client has asked for that")
+            evidence!("unrequested", "the resource incremented {lock} for {request}, but no client has asked for that")
         });
     }
 
@@ -134,10 +138,10 @@ impl Counters {
 
         results.require(place::EXCLUSIVE_SECTIONS, entry == Some(counter.entries), || {
             let other = counter.last.map_or_else(|| "nobody".to_owned(), |other| other.to_string());
-            format!("{owner} wrote the counter of {lock}, but {other} has entered since {owner} did")
+            evidence!("two-holders", "{owner} wrote the counter of {lock}, but {other} has entered since {owner} did")
         });
         results.require(place::NO_LOST_UPDATE, count == counter.writes, || {
-            format!("{owner} set the counter of {lock} to {count}, in write number {}", counter.writes)
+            evidence!("wrong-count", "{owner} set the counter of {lock} to {count}, in write number {}", counter.writes)
         });
     }
 
@@ -151,7 +155,10 @@ impl Counters {
 
         results.require(place::REPLIES_MATCH_COUNTER, last == request.sequence && count == reply, || {
             let stored = if last == request.sequence { count.to_string() } else { "nothing".to_owned() };
-            format!("{node} answered {request} with {reply}, but the resource has stored {stored} for it")
+            evidence!(
+                "wrong-reply",
+                "{node} answered {request} with {reply}, but the resource has stored {stored} for it"
+            )
         });
     }
 

@@ -3,6 +3,7 @@
 use crate::families::mutual_exclusion::{Lock, MutualExclusion};
 use splitbrain_consistency::counts::Counts;
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure};
 
@@ -21,8 +22,8 @@ pub(super) fn rise(history: &History<MutualExclusion>) -> Checked {
                 count += 1;
                 let before = open.remove(&event.request).unwrap_or_default();
                 if let Err(why) = counts.receive(event.request.to_string(), number, before) {
-                    let evidence = format!("{}: {why}", event.op.0);
-                    return Checked { count, verdict: Err(Failure::Violated(evidence, place)) };
+                    let evidence = evidence!("count-not-rising", "{}: {why}", event.op.0);
+                    return Checked { count, verdict: Err(Failure::Refuted(evidence, place)) };
                 }
             }
             Stage::Fail | Stage::Info => {

@@ -12,6 +12,7 @@ use crate::families::mutual_exclusion::servers::Servers;
 use crate::families::mutual_exclusion::sessions::Sessions;
 use crate::families::mutual_exclusion::{Fence, LeaseTerms, Lessee, Lock, LockFact, Owner};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The memory of these checks.
@@ -112,7 +113,10 @@ impl Decisions {
             let knowing = servers.knowing(self.terms.servers, lock, fence);
             results.require(place::HOLDER_TOKENS_RISE, knowing >= self.terms.quorum(), || {
                 let servers = self.terms.servers;
-                format!("{owner} uses {lock} with the token {fence}, which only {knowing} of {servers} servers know")
+                evidence!(
+                    "token-unknown",
+                    "{owner} uses {lock} with the token {fence}, which only {knowing} of {servers} servers know"
+                )
             });
         }
     }
@@ -140,7 +144,7 @@ impl Decisions {
             Lessee::Attempt(owner) => {
                 let Some(lock) = self.holders.lock_of(owner) else { return };
                 results.require(place::RENEWAL_AUTHORIZED, servers.holder(server, lock) == Some(owner), || {
-                    format!("{server} renewed {lock} for {owner}, which does not hold it there")
+                    evidence!("renewed-for-other", "{server} renewed {lock} for {owner}, which does not hold it there")
                 });
             }
         }

@@ -9,6 +9,7 @@ use crate::families::mutual_exclusion::sessions::Sessions;
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// What the checks know about the ends of attempts.
@@ -68,7 +69,10 @@ impl Endings {
         let Some(attempt) = self.attempts.get_mut(&owner) else { return };
         attempt.is_present = true;
         if attempt.is_withdrawn {
-            let evidence = format!("{server} accepted a request of {owner} for {lock}, but its client has withdrawn");
+            let evidence = evidence!(
+                "after-withdrawal",
+                "{server} accepted a request of {owner} for {lock}, but its client has withdrawn"
+            );
             results.check(place::ATTEMPTS_END_CLEANLY, Err(evidence));
         }
     }
@@ -92,7 +96,7 @@ impl Endings {
     ) {
         let holder = servers.holder(server, lock);
         results.require(place::ATTEMPTS_END_CLEANLY, holder != Some(owner) && (renews || holder.is_some()), || {
-            format!("{server} refused {lock} to {owner}, but no other client holds it there")
+            evidence!("wrong-refusal", "{server} refused {lock} to {owner}, but no other client holds it there")
         });
 
         if let Some(attempt) = self.attempts.get_mut(&owner) {
@@ -112,7 +116,10 @@ impl Endings {
 
         results.require(place::ATTEMPTS_END_CLEANLY, is_hopeless, || {
             let servers = self.terms.servers;
-            format!("{owner} gave up, but nothing has expired, and only {refusals} of {servers} servers refused it")
+            evidence!(
+                "gave-up-early",
+                "{owner} gave up, but nothing has expired, and only {refusals} of {servers} servers refused it"
+            )
         });
     }
 
@@ -127,7 +134,7 @@ impl Endings {
     fn ended(&self, owner: Owner, results: &mut CheckResults) {
         let Some(attempt) = self.attempts.get(&owner) else { return };
         results.require(place::ATTEMPTS_END_CLEANLY, attempt.unlocked == results.true_time(), || {
-            format!("{owner} has ended without asking the servers to delete its keys")
+            evidence!("keys-left", "{owner} has ended without asking the servers to delete its keys")
         });
     }
 
@@ -135,7 +142,7 @@ impl Endings {
         let Some(attempt) = self.attempts.get_mut(&owner) else { return };
         attempt.is_withdrawn = true;
         results.require(place::ATTEMPTS_END_CLEANLY, !attempt.is_present, || {
-            format!("{owner} has withdrawn, but it still has its lock or its place in the queue")
+            evidence!("not-withdrawn", "{owner} has withdrawn, but it still has its lock or its place in the queue")
         });
     }
 }

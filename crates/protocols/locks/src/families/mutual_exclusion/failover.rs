@@ -3,6 +3,7 @@
 use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{Fence, Lock};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// What the checks know about the roles of the servers.
@@ -38,7 +39,7 @@ impl Failover {
     pub(super) fn promoted(&mut self, server: NodeId, epoch: u64, results: &mut CheckResults) {
         let is_new = epoch > self.epoch_of(server) && !self.masters.contains_key(&epoch);
         results.require(place::ORDERLY_FAILOVER, is_new, || {
-            format!("{server} became the master of epoch {epoch}, which is not a new one")
+            evidence!("epoch-reused", "{server} became the master of epoch {epoch}, which is not a new one")
         });
         self.epochs.insert(server, epoch);
         self.masters.insert(epoch, server);
@@ -47,7 +48,10 @@ impl Failover {
             && let Some(heard) = self.heard.get(&server)
         {
             results.require(place::ORDERLY_FAILOVER, now >= *heard + self.silence, || {
-                format!("{server} took over at {now}, but it has heard from the master since {heard}")
+                evidence!(
+                    "took-over-early",
+                    "{server} took over at {now}, but it has heard from the master since {heard}"
+                )
             });
         }
     }
@@ -55,7 +59,7 @@ impl Failover {
     pub(super) fn followed(&mut self, server: NodeId, epoch: u64, results: &mut CheckResults) {
         let own = self.epoch_of(server);
         results.require(place::ORDERLY_FAILOVER, epoch >= own, || {
-            format!("{server} copied the keys of epoch {epoch}, but it was already in epoch {own}")
+            evidence!("old-epoch", "{server} copied the keys of epoch {epoch}, but it was already in epoch {own}")
         });
         self.epochs.insert(server, epoch);
     }
@@ -69,7 +73,7 @@ impl Failover {
     pub(super) fn granted(&mut self, server: NodeId, lock: Lock, fence: Fence, results: &mut CheckResults) {
         let epoch = self.epoch_of(server);
         results.require(place::ORDERLY_FAILOVER, self.masters.get(&epoch) == Some(&server), || {
-            format!("{server} granted {lock}, but it is not the master of its epoch {epoch}")
+            evidence!("not-master", "{server} granted {lock}, but it is not the master of its epoch {epoch}")
         });
 
         // A former master may still grant locks. Its tokens must stay below those of its successor.
@@ -78,7 +82,8 @@ impl Failover {
             place::ORDERLY_FAILOVER,
             epoch == of_epoch || epoch.cmp(&of_epoch) == fence.cmp(&highest),
             || {
-                format!(
+                evidence!(
+                    "token-reused",
                     "{server} granted {lock} with {fence} in epoch {epoch}, but epoch {of_epoch} has used {highest}"
                 )
             },

@@ -4,6 +4,7 @@ use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{Fence, LeaseTerms, Lock, Owner};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// What the checks know about the clients.
@@ -92,7 +93,8 @@ impl Holders {
             grants.iter().filter(|(_, fence)| *fence <= token).map(|(server, _)| *server).collect();
         results.require(place::TOKEN_GRANTED, is_granted && not_above.len() >= terms.quorum(), || {
             let grants: Vec<String> = grants.iter().map(|(server, fence)| format!("{fence} at {server}")).collect();
-            format!(
+            evidence!(
+                "low-token",
                 "{owner} uses {lock} with the token {token}, but it needs the highest token of {} of its grants, which \
                  are [{}]",
                 terms.quorum(),
@@ -102,7 +104,10 @@ impl Holders {
 
         if let Some(floor) = floor.filter(|_| terms.orders_tokens()) {
             results.require(place::HOLDER_TOKENS_RISE, token > floor, || {
-                format!("{owner} uses {lock} with the token {token}, but a client had used {floor} before it asked")
+                evidence!(
+                    "low-token",
+                    "{owner} uses {lock} with the token {token}, but a client had used {floor} before it asked"
+                )
             });
         }
         let highest = self.highest.entry(lock).or_default();
@@ -113,7 +118,7 @@ impl Holders {
     pub(super) fn entered(&self, lock: Lock, owner: Owner, fence: Fence, results: &mut CheckResults) {
         let Some(attempt) = self.attempts.get(&owner) else { return };
         results.require(place::TOKEN_GRANTED, attempt.lock == lock && attempt.token == Some(fence), || {
-            format!("{owner} entered {lock} with the token {fence}, which it has not acquired")
+            evidence!("not-acquired", "{owner} entered {lock} with the token {fence}, which it has not acquired")
         });
     }
 
@@ -153,11 +158,14 @@ impl Holders {
             return;
         }
         results.require(place::RELEASE_AFTER_ANSWER, attempt.token.is_none() || attempt.has_left, || {
-            format!("{server} released {lock} for {owner}, which is still in its critical section")
+            evidence!("released-early", "{server} released {lock} for {owner}, which is still in its critical section")
         });
         if lease_runs {
             results.require(place::RELEASE_AFTER_ANSWER, attempt.answered >= attempt.asked, || {
-                format!("{server} released {lock} for {owner}, whose last message has not reached the resource")
+                evidence!(
+                    "released-early",
+                    "{server} released {lock} for {owner}, whose last message has not reached the resource"
+                )
             });
         }
     }

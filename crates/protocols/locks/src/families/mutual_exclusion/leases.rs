@@ -8,6 +8,7 @@ use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{LeaseTerms, Lessee, Owner};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// What the checks know about the leases.
@@ -16,7 +17,7 @@ pub(super) struct Leases {
     terms: LeaseTerms,
     leases: Lookup<Lessee, Lease>,
     /// Describes the first client that went on after the end of its lease.
-    overrun: Option<String>,
+    overrun: Option<Evidence>,
 }
 
 /// What the checks know about one lease.
@@ -106,10 +107,12 @@ impl Leases {
 
         let margin = self.terms.margin;
         results.require(place::LEASE_NOT_OVERRUN, lease.trusted + margin <= lease.promised, || {
-            format!(
+            evidence!(
+                "trusted-too-long",
                 "{lessee} relies on its lease until {}, but the servers have promised it only until {}, and the margin \
                  is {margin}",
-                lease.trusted, lease.promised
+                lease.trusted,
+                lease.promised
             )
         });
     }
@@ -125,8 +128,10 @@ impl Leases {
         match lease.late_access {
             Some((earlier, at)) if earlier == owner && at < now && self.overrun.is_none() => {
                 let end = lease.trusted;
-                self.overrun =
-                    Some(format!("{owner} used its lock at {at} and at {now}, but its lease ended at {end}"));
+                self.overrun = Some(evidence!(
+                    "used-after-lease",
+                    "{owner} used its lock at {at} and at {now}, but its lease ended at {end}"
+                ));
             }
             Some(_) | None => lease.late_access = Some((owner, now)),
         }
@@ -149,7 +154,7 @@ impl Leases {
         let promised = if is_unaware { lease.began + self.terms.length } else { lease.promised };
         let due = promised + delay;
         results.require(place::LEASE_KEPT, now >= due, || {
-            format!("{server} let {what} expire at {now}, but it must last until {due}")
+            evidence!("expired-early", "{server} let {what} expire at {now}, but it must last until {due}")
         });
     }
 

@@ -6,6 +6,7 @@ use crate::families::mutual_exclusion::invariants::INVARIANTS;
 use crate::families::mutual_exclusion::servers::{Kind, Servers};
 use crate::families::mutual_exclusion::{LeaseTerms, LockFact, MutualExclusion};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_setting};
 
 /// Follows the locks at their servers and at their holders, and the accesses to the guarded resource.
@@ -75,7 +76,7 @@ impl Oracle<MutualExclusion> for LockOracle {
         }
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.servers.is_quiescent(survivors)
     }
 }

@@ -4,6 +4,7 @@ use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::snapshots::{Snapshots, snapshot_in};
 use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
 use splitbrain_core::node::{Digest, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::replicated_log::{LogFact, LogOracle, ReplicatedLog, Term};
@@ -84,9 +85,12 @@ impl Replicas {
     }
 
     /// Passes an event to the checks of replicated logs. The evidence begins with the name of the failed one.
-    fn check_log(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) -> Result<(), String> {
+    fn check_log(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) -> Result<(), Evidence> {
         match results.nested(ReplicatedLog::INVARIANTS, |results| self.log.observe(seen, results)) {
-            Some((check, evidence)) => Err(format!("{}: {evidence}", ReplicatedLog::INVARIANTS[check].name)),
+            Some((check, evidence)) => {
+                let check = ReplicatedLog::INVARIANTS[check].name;
+                Err(evidence!(check, "{check}: {evidence}"))
+            }
             None => Ok(()),
         }
     }
@@ -102,7 +106,10 @@ impl Replicas {
             return true;
         };
         results.require(place::REPLICAS_AGREE, *earlier == hash, || {
-            format!("event {executed} of {server} is {event:?}, but a replica has derived another one from the log")
+            evidence!(
+                "replicas-differ",
+                "event {executed} of {server} is {event:?}, but a replica has derived another one from the log"
+            )
         });
         false
     }
@@ -111,7 +118,10 @@ impl Replicas {
     pub(super) fn swapped(&mut self, lock: Lock, by: Owner, expected: u64, results: &mut CheckResults) {
         let version = self.versions.entry(lock).or_default();
         results.require(place::VERSIONS_COMPARED, expected == *version, || {
-            format!("the swap of {by} expected version {expected} of {lock}, and succeeded with version {version}")
+            evidence!(
+                "wrong-version",
+                "the swap of {by} expected version {expected} of {lock}, and succeeded with version {version}"
+            )
         });
         *version += 1;
     }

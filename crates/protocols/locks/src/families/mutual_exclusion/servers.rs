@@ -4,6 +4,7 @@ use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::snapshots::{Snapshots, snapshot_in};
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// What the checks know about the lock servers.
@@ -66,18 +67,21 @@ impl Servers {
             LockFact::Dequeued { lock, owner } => self.served(node, lock).leave_queue(owner),
             LockFact::Woken { lock, owner, gone } => self.wake(lock, owner, gone, results),
             LockFact::Granted { lock, owner, fence, expires } => {
-                let lasting = || format!("{node} gave {lock} to {owner} forever: it has no expiry time");
+                let lasting = || evidence!("no-expiry", "{node} gave {lock} to {owner} forever: it has no expiry time");
                 results.check(place::LOCKS_EXPIRE, expires.then_some(()).ok_or_else(lasting));
                 self.grant(node, lock, (fence, owner), results);
             }
             LockFact::Released { lock, owner, by } => {
                 self.served(node, lock).free();
-                let foreign = || format!("{node} released {lock}, which {owner} held, at the request of {by}");
+                let foreign = || {
+                    evidence!("released-by-other", "{node} released {lock}, which {owner} held, at the request of {by}")
+                };
                 results.check(place::OWNER_ONLY_RELEASE, (owner == by).then_some(()).ok_or_else(foreign));
             }
             LockFact::Expired { lock, .. } | LockFact::Dropped { lock, .. } => self.served(node, lock).free(),
             LockFact::Acquired { lock, owner, .. } => {
-                let unfounded = || format!("{owner} uses {lock}, but no server has given it to {owner}");
+                let unfounded =
+                    || evidence!("not-granted", "{owner} uses {lock}, but no server has given it to {owner}");
                 let is_entitled = self.entitled.contains(&owner);
                 results.check(place::GRANTED_BEFORE_USE, is_entitled.then_some(()).ok_or_else(unfounded));
             }
@@ -118,19 +122,23 @@ impl Servers {
         served.held = Some(owner);
 
         if let Some(first) = served.queue.first().copied() {
-            let unfair = || format!("{node} gave {lock} to {owner}, but {first} has waited longer");
+            let unfair = || evidence!("out-of-turn", "{node} gave {lock} to {owner}, but {first} has waited longer");
             results.check(place::FIRST_COME_FIRST_SERVED, (first == owner).then_some(()).ok_or_else(unfair));
             served.leave_queue(owner);
         }
 
         let before = served.fence;
         served.fence = fence.max(before);
-        let low = || format!("{node} gave {lock} to {owner} with the token {fence}, but {before} came before");
+        let low = || {
+            evidence!("token-reused", "{node} gave {lock} to {owner} with the token {fence}, but {before} came before")
+        };
         results.check(place::FENCES_INCREASE, (fence > before).then_some(()).ok_or_else(low));
 
         if self.kind.replicated {
             let (last, other) = self.latest.get(&lock).copied().unwrap_or((Fence::default(), owner));
-            let twice = || format!("{node} gave {lock} to {owner} with the token {fence}, but {other} has it");
+            let twice = || {
+                evidence!("token-reused", "{node} gave {lock} to {owner} with the token {fence}, but {other} has it")
+            };
             let is_unique = fence != last || owner == other;
             results.check(place::FENCES_INCREASE, is_unique.then_some(()).ok_or_else(twice));
             if fence <= last {
@@ -146,7 +154,7 @@ impl Servers {
         let before = self.woken.insert(lock, (gone, owner));
         let result = match before {
             Some((last, other)) if last == gone && other != owner => {
-                Err(format!("{gone} has left the queue of {lock}, and this woke both {other} and {owner}"))
+                Err(evidence!("herd", "{gone} has left the queue of {lock}, and this woke both {other} and {owner}"))
             }
             Some(_) | None => Ok(()),
         };
@@ -180,13 +188,13 @@ impl Servers {
     }
 
     /// Every lock must be released or expire, and nobody may be left in a queue.
-    pub(super) fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    pub(super) fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         for ((server, lock), served) in self.locks.iter().filter(|((server, _), _)| survivors[server.index()]) {
             if let Some(owner) = served.queue.first() {
-                return Err(format!("{owner} still waits for {lock} at {server}"));
+                return Err(phrase!("{owner} still waits for {lock} at {server}"));
             }
             if let Some(owner) = served.held.filter(|_| self.kind.servers_expire_locks) {
-                return Err(format!("{owner} still holds {lock} at {server}"));
+                return Err(phrase!("{owner} still holds {lock} at {server}"));
             }
         }
         Ok(())
@@ -194,9 +202,11 @@ impl Servers {
 }
 
 /// Checks that a lock had no owner.
-fn vacant(server: NodeId, lock: Lock, owner: Owner, held: Option<Owner>) -> Result<(), String> {
+fn vacant(server: NodeId, lock: Lock, owner: Owner, held: Option<Owner>) -> Result<(), Evidence> {
     match held {
-        Some(other) if other != owner => Err(format!("{server} gave {lock} to {owner} while {other} held it")),
+        Some(other) if other != owner => {
+            Err(evidence!("two-holders", "{server} gave {lock} to {owner} while {other} held it"))
+        }
         Some(_) | None => Ok(()),
     }
 }
@@ -214,7 +224,7 @@ mod tests {
     }
 
     /// Lets each node give the lock with a fencing token, and returns the evidence of a violation.
-    fn grants(steps: &[(u32, u32, u64)], restart: Option<u32>) -> Option<String> {
+    fn grants(steps: &[(u32, u32, u64)], restart: Option<u32>) -> Option<Evidence> {
         let kind = Kind { replicated: true, servers_expire_locks: true };
         let mut servers = Servers { kind, ..Servers::default() };
         let mut results = CheckResults::new(MutualExclusion::INVARIANTS, &[]);

@@ -5,6 +5,7 @@ use crate::families::mutual_exclusion::replicas::Replicas;
 use crate::families::mutual_exclusion::{Lessee, Owner, Session};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::replicated_log::Term;
 
@@ -51,7 +52,9 @@ impl Sessions {
 
     pub(super) fn opened(&mut self, server: NodeId, session: Session, results: &mut CheckResults) {
         let known = self.sessions.entry(session).or_default();
-        results.require(place::SESSION_BOUND, !known.is_opened, || format!("{server} opened {session} a second time"));
+        results.require(place::SESSION_BOUND, !known.is_opened, || {
+            evidence!("opened-twice", "{server} opened {session} a second time")
+        });
         known.is_opened = true;
     }
 
@@ -62,20 +65,25 @@ impl Sessions {
     /// Checks that somebody will remove the new node of an attempt: its client, or the end of its session.
     pub(super) fn queued(&mut self, server: NodeId, owner: Owner, results: &mut CheckResults) {
         let Some(user) = self.users.get_mut(&owner) else { return };
-        results.require(place::SESSION_BOUND, !user.has_queued, || format!("{server} queued {owner} a second time"));
+        results.require(place::SESSION_BOUND, !user.has_queued, || {
+            evidence!("queued-twice", "{server} queued {owner} a second time")
+        });
         user.has_queued = true;
 
         let session = user.session;
         let known = self.known(session);
         results.require(place::SESSION_BOUND, known.is_opened && known.ended_with.is_none(), || {
-            format!("{server} queued {owner}, but its session {session} is not open")
+            evidence!("queued-without-session", "{server} queued {owner}, but its session {session} is not open")
         });
     }
 
     pub(super) fn expired(&self, server: NodeId, owner: Owner, results: &mut CheckResults) {
         let Some(&User { session, .. }) = self.users.get(&owner) else { return };
         results.require(place::SESSION_BOUND, self.known(session).ended_with.is_some(), || {
-            format!("{server} let the lock of {owner} expire, but its session {session} has not ended")
+            evidence!(
+                "expired-early",
+                "{server} let the lock of {owner} expire, but its session {session} has not ended"
+            )
         });
     }
 
@@ -98,7 +106,7 @@ impl Sessions {
         let known = self.known(session);
         let has_ended = known.ended_with.is_some_and(|events| events <= replicas.executed_by(server));
         results.require(place::RENEWAL_AUTHORIZED, known.is_opened && !has_ended, || {
-            format!("{server} renewed {session}, which is not open there")
+            evidence!("not-open", "{server} renewed {session}, which is not open there")
         });
 
         // A leader may rely on a lease of its own instead of asking the others, and that needs right clocks.
@@ -110,7 +118,8 @@ impl Sessions {
         let (last, latest) = known.keep_alive;
         let term = replicas.term_of(server);
         results.require(place::RENEWAL_AUTHORIZED, number != last || term >= latest, || {
-            format!(
+            evidence!(
+                "deposed-renewal",
                 "{server} renewed {session} as the leader of {term}, but {latest} had a leader when the client asked"
             )
         });
@@ -131,7 +140,7 @@ impl Sessions {
     pub(super) fn accessed(&self, owner: Owner, results: &mut CheckResults) {
         let Some(&User { session, .. }) = self.users.get(&owner) else { return };
         results.require(place::LEASE_NOT_OVERRUN, self.known(session).lapsed.is_none(), || {
-            format!("{owner} uses its lock, but the lease of its session {session} has run out")
+            evidence!("session-ended", "{owner} uses its lock, but the lease of its session {session} has run out")
         });
     }
 }

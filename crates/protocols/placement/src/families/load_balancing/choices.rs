@@ -4,6 +4,7 @@ use super::checks::Check;
 use super::facts::Policy;
 use super::uniform::Uniformity;
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// A choice of a balancer.
@@ -28,7 +29,7 @@ impl Statistics {
         let (length, odds) = self.streak.unwrap_or((0, 1 << 16));
         self.streak = is_first.then(|| (length + 1, odds.saturating_mul(whole.into()) / u128::from(part)));
         results.require(Check::NoHerd as usize, self.streak.is_none_or(|(_, odds)| odds < 1 << 56), || {
-            format!("{} free choices in a row went to the first of the best backends", length + 1)
+            evidence!("not-random", "{} free choices in a row went to the first of the best backends", length + 1)
         });
     }
 }
@@ -108,7 +109,7 @@ impl Choices {
         let later = self.healthy.range(last..).find(|(other, _)| **other != last);
         let (next, _) = later.or(self.healthy.first_key_value()).expect("one is healthy");
         results.require(Check::FairTurns as usize, *next == backend, || {
-            format!("{} chose {backend} after {last}, but it was the turn of {next}", self.node)
+            evidence!("out-of-turn", "{} chose {backend} after {last}, but it was the turn of {next}", self.node)
         });
     }
 
@@ -130,14 +131,14 @@ impl Choices {
         let picks = self.turns.entry(backend).or_default();
         *picks += 1;
         results.require(Check::Window as usize, *picks <= weight, || {
-            format!("{node} chose {backend} {picks} times in a window of {sum}, expected {weight}")
+            evidence!("wrong-weight", "{node} chose {backend} {picks} times in a window of {sum}, expected {weight}")
         });
 
         self.run = if self.last == Some(backend) { self.run + 1 } else { 1 };
         if policy == Policy::SmoothWeighted && weight < sum {
             let longest = weight.div_ceil(sum - weight) + 2;
             results.require(Check::ShortRuns as usize, self.run <= longest, || {
-                format!("{node} chose {backend} {} times in a row, expected at most {longest}", self.run)
+                evidence!("burst", "{node} chose {backend} {} times in a row, expected at most {longest}", self.run)
             });
         }
     }
@@ -155,7 +156,7 @@ impl Choices {
         let count = self.healthy.len();
         let rival = rival.filter(|rival| *rival != backend && self.healthy.contains_key(rival));
         results.require(Check::Distinct as usize, rival.is_some() || count == 1, || {
-            format!("{} compared {backend} with no other of {count} backends", self.node)
+            evidence!("not-compared", "{} compared {backend} with no other of {count} backends", self.node)
         });
         self.at_most(backend, self.load(rival.unwrap_or(backend)), results);
     }
@@ -163,7 +164,11 @@ impl Choices {
     fn at_most(&self, backend: NodeId, most: u32, results: &mut CheckResults) {
         let load = self.load(backend);
         results.require(Check::LeastLoaded as usize, load <= most, || {
-            format!("{} chose {backend} with {load} open attempts, expected one with at most {most}", self.node)
+            evidence!(
+                "not-least-loaded",
+                "{} chose {backend} with {load} open attempts, expected one with at most {most}",
+                self.node
+            )
         });
     }
 }

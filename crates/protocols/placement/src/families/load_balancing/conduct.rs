@@ -11,6 +11,7 @@ use super::rules::{Mechanisms, Rules};
 use super::timers::{Timeline, Timer};
 use super::uniform::Uniformity;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, Span};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// A balancer since its last start.
@@ -187,12 +188,18 @@ impl Conduct {
         let trail = self.trails.get(&id);
         if ok {
             results.require(Check::Served as usize, trail.is_some_and(|trail| trail.is_served), || {
-                format!("{node} got a result for attempt {attempt} at {request}, which no backend has served")
+                evidence!(
+                    "unserved-result",
+                    "{node} got a result for attempt {attempt} at {request}, which no backend has served"
+                )
             });
         } else {
             self.rejected += 1;
             results.require(Check::QueueOrder as usize, trail.is_some_and(|trail| trail.is_rejected), || {
-                format!("attempt {attempt} at {request} was rejected, although the queue of its backend had room")
+                evidence!(
+                    "rejected-with-room",
+                    "attempt {attempt} at {request} was rejected, although the queue of its backend had room"
+                )
             });
         }
 
@@ -221,7 +228,10 @@ impl Conduct {
 
         let is_redirect = matches!(outcome, Outcome::Redirect(to) if to.index() < self.rules.balancers);
         results.require(Check::Redirect as usize, is_redirect, || {
-            format!("the backend {node} answered {request} with {outcome:?}, expected a redirect to a balancer")
+            evidence!(
+                "backend-answered",
+                "the backend {node} answered {request} with {outcome:?}, expected a redirect to a balancer"
+            )
         });
     }
 

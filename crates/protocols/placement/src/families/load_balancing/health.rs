@@ -3,6 +3,7 @@
 use super::checks::Check;
 use super::facts::{EJECTED_FOR, FULL_SHARE};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -84,7 +85,7 @@ impl Health {
     pub fn ejected(&self, id: NodeId, results: &mut CheckResults) {
         let is_due = self.changes.contains_key(&id) && self.backends[&id].ejected_for == EJECTED_FOR;
         results.require(Check::Rating as usize, is_due, || {
-            format!("{} ejected {id}, which is not an outlier or is needed", self.node)
+            evidence!("wrongly-ejected", "{} ejected {id}, which is not an outlier or is needed", self.node)
         });
     }
 
@@ -101,12 +102,18 @@ impl Health {
             let rating = self.ratings.remove(&id);
             results.require(Check::Rating as usize, rating == Some(expected), || {
                 let found = rating.map_or("its old share".to_owned(), |share| format!("the share {share}"));
-                format!("{node} gives {id} {found}, expected {expected} of {FULL_SHARE}, because {why}")
+                evidence!(
+                    "wrong-share",
+                    "{node} gives {id} {found}, expected {expected} of {FULL_SHARE}, because {why}"
+                )
             });
         }
 
         for (id, share) in std::mem::take(&mut self.ratings) {
-            let evidence = format!("{node} gave {id} the share {share}, but no health check or result has changed it");
+            let evidence = evidence!(
+                "needless-change",
+                "{node} gave {id} the share {share}, but no health check or result has changed it"
+            );
             results.check(Check::Rating as usize, Err(evidence));
         }
     }

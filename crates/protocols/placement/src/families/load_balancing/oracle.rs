@@ -8,6 +8,7 @@ use super::rules::Rules;
 use serde_json::Value;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 
@@ -97,8 +98,8 @@ impl BalancerOracle {
 
     fn unrouted(&mut self, node: NodeId, request: RequestId, results: &mut CheckResults) {
         let healthy = self.balancer(node).choices.healthy.keys().next();
-        let evidence =
-            healthy.map(|backend| format!("{node} found no backend for {request}, but {backend} is healthy"));
+        let evidence = healthy
+            .map(|backend| evidence!("no-backend", "{node} found no backend for {request}, but {backend} is healthy"));
         results.check(Check::Healthy as usize, evidence.map_or(Ok(()), Err));
     }
 
@@ -113,13 +114,13 @@ impl BalancerOracle {
         let backend = choice.backend;
         let open = self.balancer(node).choices.load(backend);
         results.require(Check::Counters as usize, counter == open, || {
-            format!("{node} counts {counter} open attempts at {backend}, but has {open}")
+            evidence!("wrong-backend-count", "{node} counts {counter} open attempts at {backend}, but has {open}")
         });
 
         let choices = &mut self.balancers.get_mut(&node).expect("it was added above").choices;
         let is_healthy = choices.healthy.contains_key(&backend);
         results.require(Check::Healthy as usize, is_healthy, || {
-            format!("{node} chose {backend}, which it considers unhealthy")
+            evidence!("unhealthy-chosen", "{node} chose {backend}, which it considers unhealthy")
         });
         if is_healthy {
             choices.check(self.rules.policy, choice, &mut self.statistics, results);
@@ -153,11 +154,19 @@ impl BalancerOracle {
         let per_part = if open.op.is_idempotent { 1 + rules.retries + u32::from(rules.hedge.is_some()) } else { 1 };
         let most = rules.fan_out * per_part;
         results.require(Check::Budget as usize, open.attempts <= most, || {
-            format!("{node} made {} attempts at `{}`, expected at most {most}", open.attempts, open.op)
+            evidence!(
+                "too-many-attempts",
+                "{node} made {} attempts at `{}`, expected at most {most}",
+                open.attempts,
+                open.op
+            )
         });
         if let Some(percent) = rules.retry_budget {
             results.require(Check::Budget as usize, *excess <= SPARE_RETRIES * 100, || {
-                format!("{node} has repeated more than {percent} % of its requests, and {SPARE_RETRIES} more")
+                evidence!(
+                    "over-budget",
+                    "{node} has repeated more than {percent} % of its requests, and {SPARE_RETRIES} more"
+                )
             });
         }
     }
@@ -166,7 +175,7 @@ impl BalancerOracle {
         let known = self.balancer(node);
         let open = known.choices.load(backend);
         results.require(Check::Conservation as usize, open > 0, || {
-            format!("{node} ended an attempt at {backend}, but none is open")
+            evidence!("none-open", "{node} ended an attempt at {backend}, but none is open")
         });
 
         known.choices.open.insert(backend, open.saturating_sub(1));
@@ -178,14 +187,17 @@ impl BalancerOracle {
         let known = self.balancer(node);
         let open: u64 = known.choices.open.values().map(|open| u64::from(*open)).sum();
         results.require(Check::Counters as usize, in_flight == open, || {
-            format!("{node} counts {in_flight} open attempts, but has {open}")
+            evidence!("wrong-open-count", "{node} counts {in_flight} open attempts, but has {open}")
         });
 
         let [sent, completed, failed] = totals;
         let adds_up = totals == known.totals && sent == completed + failed + open;
         results.require(Check::Conservation as usize, adds_up, || {
             let expected = known.totals;
-            format!("{node} counts {sent} attempts, {completed} completed and {failed} failed, expected {expected:?}")
+            evidence!(
+                "wrong-totals",
+                "{node} counts {sent} attempts, {completed} completed and {failed} failed, expected {expected:?}"
+            )
         });
     }
 
@@ -197,7 +209,10 @@ impl BalancerOracle {
             *rounds += 1;
             let is_noticed = *rounds <= self.rules.unhealthy_after || !known.choices.healthy.contains_key(backend);
             results.require(Check::Healthy as usize, is_noticed, || {
-                format!("{node} still uses {backend}, which has been down for {rounds} health checks")
+                evidence!(
+                    "crashed-in-use",
+                    "{node} still uses {backend}, which has been down for {rounds} health checks"
+                )
             });
         }
     }
@@ -207,7 +222,10 @@ impl BalancerOracle {
             let open = self.requests.remove(&request);
             let is_served = open.is_some_and(|open| open.op.number == *number && open.served >= self.rules.fan_out);
             results.require(Check::Served as usize, is_served, || {
-                format!("{node} answered {request} with {number}, which the backends have not returned for it")
+                evidence!(
+                    "wrong-reply",
+                    "{node} answered {request} with {number}, which the backends have not returned for it"
+                )
             });
         }
 
@@ -259,12 +277,12 @@ impl Oracle<LoadBalancing> for BalancerOracle {
     }
 
     /// Checks that every surviving balancer gives every surviving backend its full weight.
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         for (node, known) in self.balancers.iter().filter(|(node, _)| survivors[node.index()]) {
             for backend in self.rules.backends(self.nodes).filter(|backend| survivors[backend.index()]) {
                 let weight = known.choices.healthy.get(&backend).copied().unwrap_or(0);
                 if weight != self.rules.weight(backend) * FULL_SHARE {
-                    return Err(format!("{backend} works, but {node} does not give it its full weight"));
+                    return Err(phrase!("{backend} works, but {node} does not give it its full weight"));
                 }
             }
         }

@@ -7,6 +7,7 @@ use super::uniform::Uniformity;
 use super::windows::find_start;
 use crate::families::placement::{key_position, point_position};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::Key;
 use std::collections::VecDeque;
@@ -83,7 +84,11 @@ impl Policies {
         results.require(Check::WeightedOrder as usize, start.is_some(), || {
             let backends: Vec<&NodeId> = known.healthy.keys().collect();
             let turns: Vec<&NodeId> = self.turns.iter().map(|place| backends[*place]).collect();
-            format!("{} chose {turns:?}, which is not the order of its policy for the weights {weights:?}", self.node)
+            evidence!(
+                "wrong-order",
+                "{} chose {turns:?}, which is not the order of its policy for the weights {weights:?}",
+                self.node
+            )
         });
 
         self.start = start.unwrap_or(0);
@@ -98,7 +103,11 @@ impl Policies {
         let with_room = known.healthy.keys().copied().filter(|other| known.load(*other) <= most);
         let nearest = with_room.min_by_key(distance).expect("one is not above the average");
         results.require(Check::RingOrder as usize, backend == nearest, || {
-            format!("{} chose {backend} for {key}, but the first backend with room is {nearest}", self.node)
+            evidence!(
+                "not-nearest",
+                "{} chose {backend} for {key}, but the first backend with room is {nearest}",
+                self.node
+            )
         });
     }
 
@@ -116,7 +125,7 @@ impl Policies {
         };
 
         results.require(Check::IdleFirst as usize, backend == oldest, || {
-            format!("{} chose {backend}, although {oldest} has reported that it is idle", self.node)
+            evidence!("idle-ignored", "{} chose {backend}, although {oldest} has reported that it is idle", self.node)
         });
     }
 }

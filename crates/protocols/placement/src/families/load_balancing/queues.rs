@@ -6,6 +6,7 @@ use super::rules::Mechanisms;
 use super::timers::{Timeline, Timer};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::VecDeque;
 use std::fmt;
@@ -85,7 +86,13 @@ impl Queue {
 
         let trail = trails.get_mut(&id).filter(|trail| trail.backend == self.node);
         results.require(Check::Conservation as usize, trail.is_some(), || {
-            format!("attempt {} at {} arrived at {}, which no balancer has chosen for it", id.1, id.0, self.node)
+            evidence!(
+                "not-chosen",
+                "attempt {} at {} arrived at {}, which no balancer has chosen for it",
+                id.1,
+                id.0,
+                self.node
+            )
         });
         let Some(trail) = trail else { return };
         timeline.reach(trail.sent, results);
@@ -122,7 +129,7 @@ impl Queue {
         let first = self.attempts.pop_front();
         results.require(Check::QueueOrder as usize, first.is_some_and(|(first, _)| first == request), || {
             let expected = first.map_or("its queue is empty".to_owned(), |(first, _)| format!("{first} comes first"));
-            format!("{} served {request}, but {expected}", self.node)
+            evidence!("out-of-order", "{} served {request}, but {expected}", self.node)
         });
 
         if let Some(id) = first
@@ -142,14 +149,17 @@ impl Queue {
         let owed = self.owed.take();
         results.require(Check::QueueOrder as usize, owed == Some(reply), || {
             let expected = owed.map_or("no answer".to_owned(), |owed| owed.to_string());
-            format!("{} sent {reply}, expected {expected}", self.node)
+            evidence!("wrong-answer", "{} sent {reply}, expected {expected}", self.node)
         });
     }
 
     /// Checks that the previous step has sent its answer. Without it, the balancer waits for its timeout.
     pub fn close_step(&mut self, results: &mut CheckResults) {
         if let Some(owed) = self.owed.take() {
-            results.check(Check::QueueOrder as usize, Err(format!("{} had to send {owed}, but did not", self.node)));
+            results.check(
+                Check::QueueOrder as usize,
+                Err(evidence!("unsent", "{} had to send {owed}, but did not", self.node)),
+            );
         }
     }
 
@@ -161,7 +171,7 @@ impl Queue {
     /// Checks the report that the backend is idle.
     pub fn idled(&mut self, results: &mut CheckResults) {
         results.require(Check::IdleFirst as usize, self.may_report, || {
-            format!("{} reported that it is idle, but it has not run out of work", self.node)
+            evidence!("falsely-idle", "{} reported that it is idle, but it has not run out of work", self.node)
         });
         self.may_report = false;
     }
@@ -169,7 +179,7 @@ impl Queue {
     /// Checks that the backend has reported the end of its work, before it gets more.
     pub fn demand_report(&self, results: &mut CheckResults) {
         results.require(Check::IdleFirst as usize, !self.may_report, || {
-            format!("{} ran out of work, but did not report it", self.node)
+            evidence!("idle-unreported", "{} ran out of work, but did not report it", self.node)
         });
     }
 }

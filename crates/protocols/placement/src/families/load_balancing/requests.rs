@@ -6,6 +6,7 @@ use super::rules::Rules;
 use super::timers::{Timeline, Timer};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::VecDeque;
 use std::fmt;
@@ -161,7 +162,7 @@ impl Requests {
     ) -> Option<AttemptId> {
         let (part, due) = self.take_send(request, results)?;
         results.require(Check::Budget as usize, kind == due, || {
-            format!("{} made a {kind} attempt at {request}, expected a {due} attempt", self.node)
+            evidence!("wrong-attempt", "{} made a {kind} attempt at {request}, expected a {due} attempt", self.node)
         });
         if due == "first" {
             self.excess = self.excess.saturating_sub(rules.retry_budget.unwrap_or(0));
@@ -191,7 +192,11 @@ impl Requests {
             Some(_) | None => None,
         };
         results.require(Check::Budget as usize, due.is_some(), || {
-            format!("{} made an attempt at {request} that was not due, or that its limits do not allow", self.node)
+            evidence!(
+                "not-due",
+                "{} made an attempt at {request} that was not due, or that its limits do not allow",
+                self.node
+            )
         });
         due
     }
@@ -201,7 +206,7 @@ impl Requests {
         let done = Duty::End { backend, ok };
         let due = self.duties.pop_front();
         results.require(Check::Conservation as usize, due == Some(done), || {
-            format!("{} has no answer or timeout that lets it {done}", self.node)
+            evidence!("no-cause", "{} has no answer or timeout that lets it {done}", self.node)
         });
     }
 
@@ -221,7 +226,7 @@ impl Requests {
         let due = self.duties.pop_front();
         results.require(check as usize, due == Some(Duty::Answer { request, how }), || {
             let duty = due.map_or("wait".to_owned(), |duty| duty.to_string());
-            format!("{} answered {request} with {how}, but had to {duty}", self.node)
+            evidence!("wrong-reply", "{} answered {request} with {how}, but had to {duty}", self.node)
         });
 
         if let Some(timer) = self.open.remove(&request).and_then(|open| open.hedge) {
@@ -231,7 +236,7 @@ impl Requests {
 
     /// Checks that the previous step has left no duty.
     pub fn close_step(&mut self, results: &mut CheckResults) {
-        let left = self.duties.front().map(|duty| format!("{} had to {duty}, but did not", self.node));
+        let left = self.duties.front().map(|duty| evidence!("duty-undone", "{} had to {duty}, but did not", self.node));
         results.check(Check::AttemptsMade as usize, left.map_or(Ok(()), Err));
         self.duties.clear();
     }

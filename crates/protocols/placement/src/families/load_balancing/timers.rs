@@ -5,6 +5,7 @@
 
 use super::checks::Check;
 use splitbrain_core::node::{Nanos, NodeId, Span};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// A timer that must be running.
@@ -34,7 +35,7 @@ pub(super) struct Timeline {
     /// The node has handled every event from before this time.
     reached: Nanos,
     /// The evidence of the first late timer. It counts only at the end of a run, because a schedule may delay timers.
-    pub late: Option<String>,
+    pub late: Option<Evidence>,
 }
 
 impl Timeline {
@@ -60,7 +61,14 @@ impl Timeline {
 
         let earliest = since + timer.length.min;
         results.require(Check::Timers as usize, now >= earliest, || {
-            format!("the {} at {} came after {}, expected {}", timer.what, self.node, now - since, timer.length.min)
+            evidence!(
+                "early-timer",
+                "the {} at {} came after {}, expected {}",
+                timer.what,
+                self.node,
+                now - since,
+                timer.length.min
+            )
         });
         self.reach(Some(earliest.min(now)), results);
     }
@@ -69,7 +77,8 @@ impl Timeline {
     pub fn review(&mut self, timer: Timer) {
         let Some(since) = timer.since else { return };
         if self.reached > since + timer.length.max && self.late.is_none() {
-            self.late = Some(format!(
+            self.late = Some(evidence!(
+                "late-timer",
                 "the {} at {} was due at {}, but the node handled an event of {} before it",
                 timer.what,
                 self.node,

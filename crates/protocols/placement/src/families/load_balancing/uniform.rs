@@ -6,6 +6,7 @@
 
 use super::checks::Check;
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The wins that each option has before the first choice. More of them favour the search for small biases.
@@ -45,7 +46,11 @@ impl Uniformity {
         results.require(Check::Uniform as usize, test.exponent < test.limit, || {
             let least = test.wins.iter().min().expect("there are options");
             let most = test.wins.iter().max().expect("there are options");
-            format!("{options} {what} got between {least} and {most} of {} random choices each", test.choices)
+            evidence!(
+                "not-uniform",
+                "{options} {what} got between {least} and {most} of {} random choices each",
+                test.choices
+            )
         });
     }
 }

@@ -4,6 +4,7 @@ use crate::families::placement::facts::place;
 use crate::families::placement::{Rules, Scheme};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::Key;
 /// A set of members, and the answers for it.
@@ -80,13 +81,14 @@ impl Answers {
     }
 
     /// Checks that earlier answers named the same nodes for the key, in the same order.
-    pub fn same_list(&mut self, place: usize, key: u32, replicas: &[NodeId]) -> Result<(), String> {
+    pub fn same_list(&mut self, place: usize, key: u32, replicas: &[NodeId]) -> Result<(), Evidence> {
         self.same_owner(place, key, replicas[0])?;
         let before = self.seen[place].replicas.entry(key).or_insert_with(|| replicas.to_vec());
         if before == replicas {
             return Ok(());
         }
-        Err(format!(
+        Err(evidence!(
+            "wrong-replicas",
             "an answer names the replicas {replicas:?} for {}, but an earlier one named {before:?} for the same \
              members",
             Key(key)
@@ -94,9 +96,10 @@ impl Answers {
     }
 
     /// Checks that earlier answers named the same owner.
-    pub fn same_owner(&self, place: usize, key: u32, owner: NodeId) -> Result<(), String> {
+    pub fn same_owner(&self, place: usize, key: u32, owner: NodeId) -> Result<(), Evidence> {
         match self.seen[place].owner(key) {
-            Some(before) if before != owner => Err(format!(
+            Some(before) if before != owner => Err(evidence!(
+                "wrong-owner",
                 "an answer names {owner} as the owner of {}, but an earlier one named {before} for the same members",
                 Key(key)
             )),
@@ -138,7 +141,7 @@ impl Answers {
 
     /// Checks that a survey agrees with all earlier answers for the same members. The first survey is kept for later
     /// comparisons.
-    pub fn same_survey(&mut self, place: usize, owners: &[NodeId]) -> Result<(), String> {
+    pub fn same_survey(&mut self, place: usize, owners: &[NodeId]) -> Result<(), Evidence> {
         for (key, _) in self.seen[place].owners(0, owners.len() as u32 - 1) {
             self.same_owner(place, key, owners[key as usize])?;
         }
@@ -172,7 +175,8 @@ impl Answers {
         moves.sort_by_key(|(key, ..)| *key);
         for (key, owner, other_owner, node) in moves {
             let moved = format!("{} moves between {owner} and {other_owner}", Key(key));
-            let evidence = format!("{moved}, although the two sets of members differ only by {node}");
+            let evidence =
+                evidence!("needless-move", "{moved}, although the two sets of members differ only by {node}");
             results.check(place::MONOTONE, Err(evidence));
         }
     }

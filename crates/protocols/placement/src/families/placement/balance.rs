@@ -3,6 +3,7 @@
 use crate::families::placement::Scheme;
 use crate::families::placement::expected::ExpectedOwners;
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 /// With fewer points, a member can own almost nothing or several times its share, so there is no useful limit.
 const POINTS_MIN: u32 = 16;
 /// With fewer positions per point, many points coincide, and the node with the lowest id gets all of their keys.
@@ -18,17 +19,17 @@ const BELOW: u128 = 6;
 /// On a ring, the share of a member consists of `v` points among many random ones, so its relative variance is 1/v. The
 /// keys of a survey are random too, which adds 1/e if the member expects e of them. The other schemes have only this
 /// second part. With bounded load, the limit is exact.
-pub(super) fn balanced(expected: &ExpectedOwners, members: &[NodeId], owners: &[NodeId]) -> Result<(), String> {
+pub(super) fn balanced(expected: &ExpectedOwners, members: &[NodeId], owners: &[NodeId]) -> Result<(), Evidence> {
     let rules = expected.rules();
     let mut counts: SortedMap<NodeId, u64> = members.iter().map(|node| (*node, 0)).collect();
     for owner in owners {
         let Some(count) = counts.get_mut(owner) else {
-            return Err(format!("{owner} owns a key, but it is not a member"));
+            return Err(evidence!("stranger", "{owner} owns a key, but it is not a member"));
         };
         *count += 1;
     }
     if owners.len() != rules.keys as usize {
-        return Err(format!("only {} of {} keys have an owner", owners.len(), rules.keys));
+        return Err(evidence!("unowned-keys", "only {} of {} keys have an owner", owners.len(), rules.keys));
     }
     let all = members.iter().map(|node| u64::from(expected.of(*node).weight)).sum::<u64>();
     let crowded = u128::from(all) * u128::from(rules.virtual_nodes) * PLACES_MIN > 1 << rules.hash_bits;
@@ -40,7 +41,7 @@ pub(super) fn balanced(expected: &ExpectedOwners, members: &[NodeId], owners: &[
         if rules.scheme == Scheme::BoundedLoad {
             let most = expected.most(members, node);
             if count > most {
-                return Err(format!("{node} owns {count} keys, more than the limit of {most}"));
+                return Err(evidence!("overloaded", "{node} owns {count} keys, more than the limit of {most}"));
             }
             continue;
         }
@@ -50,7 +51,11 @@ pub(super) fn balanced(expected: &ExpectedOwners, members: &[NodeId], owners: &[
         };
         if points.is_none_or(|points| points >= POINTS_MIN) && !likely(count, all, weight, rules.keys, points) {
             let expected = u64::from(rules.keys) * u64::from(weight) / all;
-            return Err(format!("{node} owns {count} of {} keys instead of about {expected}", rules.keys));
+            return Err(evidence!(
+                "unbalanced",
+                "{node} owns {count} of {} keys instead of about {expected}",
+                rules.keys
+            ));
         }
     }
     Ok(())

@@ -10,6 +10,7 @@ use crate::families::placement::views::Views;
 use crate::families::placement::{Answer, Op, Placement, PlacementFact, Rules, Said, Standing, Status};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_config};
 use splitbrain_core::spec::salt::salt_of;
 use splitbrain_families::store::Key;
@@ -96,7 +97,7 @@ impl Oracle<Placement> for PlacementOracle {
         }
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.views.is_quiescent(survivors)
     }
 
@@ -155,13 +156,13 @@ impl PlacementOracle {
         let view = self.views.of(node);
         match op {
             Op::Lookup(_) | Op::Survey => results.require(place::TOTAL, !self.views.has_members(view), || {
-                format!("{node} found no owner for `{op}`, although its view {view} has members")
+                evidence!("no-owner-found", "{node} found no owner for `{op}`, although its view {view} has members")
             }),
             Op::Join(about) | Op::Leave(about) => {
                 let is_unknown = about.index() >= self.traits.len();
                 let is_last = op == Op::Leave(about) && self.views.members(view) == [about];
                 results.require(place::CHANGES_ACCEPTED, is_unknown || is_last, || {
-                    format!("{node} refused `{op}`, which is possible in its view {view}")
+                    evidence!("wrong-refusal", "{node} refused `{op}`, which is possible in its view {view}")
                 });
             }
         }
@@ -176,7 +177,8 @@ impl PlacementOracle {
         }
         match (op, &answer.said) {
             (Op::Lookup(key), Said::Replicas(replicas)) => {
-                let total = found(node, replicas, &members).map_err(|why| why + &self.positions(&members, key.0));
+                let total =
+                    found(node, replicas, &members).map_err(|why| phrase!("{why}{}", self.positions(&members, key.0)));
                 results.check(place::TOTAL, total);
                 if !replicas.is_empty() && !members.is_empty() {
                     self.lookup(members, key.0, replicas, results);
@@ -189,7 +191,8 @@ impl PlacementOracle {
                 }
                 if owners.is_empty() || members.is_empty() || owners.iter().any(Option::is_none) {
                     let key = owners.iter().position(Option::is_none).unwrap_or(0) as u32;
-                    let total = all_found(node, owners, &members).map_err(|why| why + &self.positions(&members, key));
+                    let total = all_found(node, owners, &members)
+                        .map_err(|why| phrase!("{why}{}", self.positions(&members, key)));
                     return results.check(place::TOTAL, total);
                 }
                 results.met(place::TOTAL, 1);
@@ -198,16 +201,20 @@ impl PlacementOracle {
             }
             (Op::Join(_) | Op::Leave(_), Said::Changed) => results.met(place::CHANGES_ACCEPTED, 1),
             (Op::Lookup(_) | Op::Survey | Op::Join(_) | Op::Leave(_), said) => {
-                results.check(place::OWN_VIEW, Err(format!("{node} answered `{op}` by {said:?}")));
+                results.check(place::OWN_VIEW, Err(evidence!("other-kind", "{node} answered `{op}` by {said:?}")));
             }
         }
     }
 
     /// Checks that an answer names the view on the node's disk, and that this view includes a requested change.
-    fn own_view(&self, node: NodeId, op: Op, answer: &Answer) -> Result<(), String> {
+    fn own_view(&self, node: NodeId, op: Op, answer: &Answer) -> Result<(), Evidence> {
         let view = self.views.of(node);
         if *view != answer.view {
-            return Err(format!("{node} answered `{op}` from the view {}, but its disk has {view}", answer.view));
+            return Err(evidence!(
+                "other-view",
+                "{node} answered `{op}` from the view {}, but its disk has {view}",
+                answer.view
+            ));
         }
         let evicted = |about| view.standing(about).is_some_and(|standing| standing.status == Status::Evicted);
         let member = |about| self.views.members(view).contains(&about);
@@ -221,15 +228,18 @@ impl PlacementOracle {
         if so {
             return Ok(());
         }
-        Err(format!("{node} confirmed `{op}` with the view {view}, which does not include that change"))
+        Err(evidence!(
+            "change-missing",
+            "{node} confirmed `{op}` with the view {view}, which does not include that change"
+        ))
     }
 
     /// Checks that a survey lists exactly the nodes that are not members.
-    fn all_outside(&self, node: NodeId, outside: &[NodeId], members: &[NodeId]) -> Result<(), String> {
+    fn all_outside(&self, node: NodeId, outside: &[NodeId], members: &[NodeId]) -> Result<(), Evidence> {
         let all = NodeId::all(self.traits.len() as u32);
         let right: SortedSet<NodeId> = all.filter(|other| members.binary_search(other).is_err()).collect();
         ensure(outside.iter().copied().collect::<SortedSet<_>>() == right, || {
-            format!("{node} says that {outside:?} could join, but its view lacks {right:?}")
+            evidence!("wrong-outsiders", "{node} says that {outside:?} could join, but its view lacks {right:?}")
         })
     }
 
@@ -243,10 +253,19 @@ impl PlacementOracle {
         let right = expected.replicas(&members, key);
         // If the owner is wrong or appears twice, another check reports it already.
         let like = distinct.is_ok() && replicas[0] == right[0];
-        results.check(place::DISTINCT_REPLICAS, distinct.map_err(|why| why + &expected.positions(&members, key)));
+        results.check(
+            place::DISTINCT_REPLICAS,
+            distinct.map_err(|why| phrase!("{why}{}", expected.positions(&members, key))),
+        );
         results.check(place::ONE_OWNER, same_owner(expected, key, replicas[0], &members));
         if like {
-            let list = || format!("an answer names the replicas {replicas:?} for {} instead of {right:?}", Key(key));
+            let list = || {
+                evidence!(
+                    "wrong-replicas",
+                    "an answer names the replicas {replicas:?} for {} instead of {right:?}",
+                    Key(key)
+                )
+            };
             results.check(place::PREFERENCE_LIST, if replicas == right { Ok(()) } else { Err(list()) });
         }
         let place = answers.place(members);
@@ -283,50 +302,55 @@ impl PlacementOracle {
     }
 }
 
-fn found(node: NodeId, owners: &[NodeId], members: &[NodeId]) -> Result<(), String> {
+fn found(node: NodeId, owners: &[NodeId], members: &[NodeId]) -> Result<(), Evidence> {
     match (owners.is_empty(), members.is_empty()) {
-        (true, false) => Err(format!("{node} names no owner, although there are members: {members:?}")),
-        (false, true) => Err(format!("{node} names {owners:?}, although there are no members")),
+        (true, false) => Err(evidence!("no-owner", "{node} names no owner, although there are members: {members:?}")),
+        (false, true) => Err(evidence!("no-members", "{node} names {owners:?}, although there are no members")),
         (true, true) | (false, false) => Ok(()),
     }
 }
 
 /// Checks that every key in a survey has an owner, unless there are no members.
-fn all_found(node: NodeId, owners: &[Option<NodeId>], members: &[NodeId]) -> Result<(), String> {
+fn all_found(node: NodeId, owners: &[Option<NodeId>], members: &[NodeId]) -> Result<(), Evidence> {
     let named: Vec<NodeId> = owners.iter().flatten().copied().collect();
     found(node, &named, members)?;
     match (0..).zip(owners).find(|(_, owner)| owner.is_none() && !members.is_empty()) {
-        Some((key, _)) => {
-            Err(format!("{node} names no owner for {}, although there are members: {members:?}", Key(key)))
-        }
+        Some((key, _)) => Err(evidence!(
+            "unowned-key",
+            "{node} names no owner for {}, although there are members: {members:?}",
+            Key(key)
+        )),
         None => Ok(()),
     }
 }
 
-fn same_owner(expected: &mut ExpectedOwners, key: u32, said: NodeId, members: &[NodeId]) -> Result<(), String> {
+fn same_owner(expected: &mut ExpectedOwners, key: u32, said: NodeId, members: &[NodeId]) -> Result<(), Evidence> {
     let right = expected.owner(members, key);
     if said == right {
         return Ok(());
     }
     let (key, positions) = (Key(key), expected.positions(members, key));
-    Err(format!(
+    Err(evidence!(
+        "wrong-owner",
         "an answer names {said} as the owner of {key}, but of the members {members:?}, {right} owns it{positions}"
     ))
 }
 
 /// Checks that the nodes that store a key are distinct members, and that there are enough of them in enough zones.
-fn distinct(expected: &ExpectedOwners, members: &[NodeId], key: u32, replicas: &[NodeId]) -> Result<(), String> {
+fn distinct(expected: &ExpectedOwners, members: &[NodeId], key: u32, replicas: &[NodeId]) -> Result<(), Evidence> {
     let zones = |nodes: &[NodeId]| nodes.iter().map(|node| expected.of(*node).zone).collect::<SortedSet<_>>().len();
     let different = replicas.iter().collect::<SortedSet<_>>().len();
     let due = members.len().min(expected.rules().replicas as usize);
     if let Some(stranger) = replicas.iter().find(|node| members.binary_search(node).is_err()) {
-        return Err(format!(
+        return Err(evidence!(
+            "wrong-replicas",
             "an answer names the replicas {replicas:?} for {}, but {stranger} is not a member",
             Key(key)
         ));
     }
     if different != replicas.len() || different != due {
-        return Err(format!(
+        return Err(evidence!(
+            "wrong-replicas",
             "an answer names the replicas {replicas:?} for {}, but there should be {due} distinct ones",
             Key(key)
         ));
@@ -335,6 +359,6 @@ fn distinct(expected: &ExpectedOwners, members: &[NodeId], key: u32, replicas: &
     if met == due {
         Ok(())
     } else {
-        Err(format!("the replicas {replicas:?} of {} are in {met} zones instead of {due}", Key(key)))
+        Err(evidence!("wrong-zones", "the replicas {replicas:?} of {} are in {met} zones instead of {due}", Key(key)))
     }
 }

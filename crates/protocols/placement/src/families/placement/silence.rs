@@ -6,6 +6,7 @@ use crate::families::placement::facts::place;
 use crate::families::rounds::Rounds;
 use serde::Deserialize;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The times in the configuration.
@@ -32,7 +33,7 @@ pub(super) struct Silence {
     watchers: Vec<Watcher>,
     /// The evidence of the first late eviction. It counts only at the end of a run, because a schedule may delay
     /// timers.
-    late: Option<String>,
+    late: Option<Evidence>,
 }
 
 impl Silence {
@@ -67,7 +68,7 @@ impl Silence {
         let watcher = &self.watchers[node.index()];
         let silent = now - watcher.heard_at.get(&about).copied().unwrap_or(watcher.started);
         results.require(place::TIMELY_EVICTION, silent >= patience, || {
-            format!("{node} evicted {about} after {silent} of silence, expected {patience}")
+            evidence!("evicted-early", "{node} evicted {about} after {silent} of silence, expected {patience}")
         });
     }
 
@@ -93,7 +94,10 @@ impl Silence {
         for member in members().into_iter().filter(|member| *member != node) {
             let silent = watcher.rounds - watcher.heard_in.get(&member).copied().unwrap_or(0);
             if silent > most && self.late.is_none() {
-                self.late = Some(format!("{node} kept {member} after {silent} silent rounds, longer than {patience}"));
+                self.late = Some(evidence!(
+                    "evicted-late",
+                    "{node} kept {member} after {silent} silent rounds, longer than {patience}"
+                ));
             }
         }
     }

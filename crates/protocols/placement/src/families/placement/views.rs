@@ -2,6 +2,7 @@
 
 use crate::families::placement::{Op, Standing, Status, View};
 use splitbrain_core::node::{Digest, NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 
 /// The views of all nodes, and the changes that were requested and ordered.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -67,12 +68,13 @@ impl Views {
 
     /// Checks a change that a node orders. It must be the next one that the node can know of, and there must be a
     /// reason for it.
-    pub fn ordered(&mut self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), String> {
+    pub fn ordered(&mut self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), Evidence> {
         self.ordered.entry(about).or_default().insert(standing);
         let before = self.of(node).standing(about);
         let next = before.map_or(0, |before| before.incarnation) + 1;
         if standing.incarnation != next {
-            return Err(format!(
+            return Err(evidence!(
+                "wrong-number",
                 "{node} changed {about} to `{standing}`, but the next change of that node has the number {next}"
             ));
         }
@@ -85,24 +87,25 @@ impl Views {
         if cause {
             Ok(())
         } else {
-            Err(format!("{node} changed {about} to `{standing}` without a request or another cause"))
+            Err(evidence!("no-cause", "{node} changed {about} to `{standing}` without a request or another cause"))
         }
     }
 
     /// Checks that a change which a node has learned of was ordered by some node.
-    pub fn heard(&self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), String> {
+    pub fn heard(&self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), Evidence> {
         if self.ordered.get(&about).is_some_and(|ordered| ordered.contains(&standing)) {
             return Ok(());
         }
-        Err(format!("{node} stored that {about} is `{standing}`, but no node has made that change"))
+        Err(evidence!("wrong-change", "{node} stored that {about} is `{standing}`, but no node has made that change"))
     }
 
     /// Adds a change to a node's view, and checks that it is newer than what the node knew.
-    pub fn grows(&mut self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), String> {
+    pub fn grows(&mut self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), Evidence> {
         let before = self.of(node).standing(about);
         if before.is_some_and(|before| before >= standing) {
             let before = before.expect("there is one");
-            return Err(format!(
+            return Err(evidence!(
+                "wrong-change",
                 "{node} stored that {about} is `{standing}`, but it already knew the later change `{before}`"
             ));
         }
@@ -159,14 +162,14 @@ impl Views {
     }
 
     /// Checks the same.
-    pub fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    pub fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         let Some((first, other)) = self.differing(survivors) else { return Ok(()) };
         if let Some(other) = other {
             let [first, other] = [first, other].map(|node| NodeId::new(node as u32));
-            return Err(format!("{first} has the view {}, but {other} has {}", self.of(first), self.of(other)));
+            return Err(phrase!("{first} has the view {}, but {other} has {}", self.of(first), self.of(other)));
         }
         match self.evicted(first, survivors) {
-            Some(node) => Err(format!("all nodes consider {node} dead, although it is up")),
+            Some(node) => Err(phrase!("all nodes consider {node} dead, although it is up")),
             None => Ok(()),
         }
     }

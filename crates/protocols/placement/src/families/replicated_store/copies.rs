@@ -3,6 +3,7 @@
 use crate::families::replicated_store::Partition;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_families::store::{Element, Key, Op};
 
 /// A node's copy of a key: the last write of each client that it includes.
@@ -71,12 +72,13 @@ impl Copies {
     }
 
     /// Checks that a copy contains only writes to its key.
-    pub fn valid(&self, node: NodeId, key: Key, requests: &[RequestId]) -> Result<(), String> {
+    pub fn valid(&self, node: NodeId, key: Key, requests: &[RequestId]) -> Result<(), Evidence> {
         match requests.iter().find(|request| self.written_by(**request) != Some(key)) {
             None => Ok(()),
-            Some(request) => {
-                Err(format!("the copy of {key} on {node} contains {request}, which is not a write to that key"))
-            }
+            Some(request) => Err(evidence!(
+                "not-a-write",
+                "the copy of {key} on {node} contains {request}, which is not a write to that key"
+            )),
         }
     }
 
@@ -123,7 +125,7 @@ impl Copies {
     }
 
     /// Checks that at least `least` of the nodes have the write.
-    pub fn is_held(&self, key: Key, write: RequestId, nodes: &[NodeId], least: u32) -> Result<(), String> {
+    pub fn is_held(&self, key: Key, write: RequestId, nodes: &[NodeId], least: u32) -> Result<(), Evidence> {
         let has = |node: &&NodeId| self.has(**node, key, write);
         if nodes.iter().filter(has).count() >= least as usize {
             return Ok(());
@@ -136,13 +138,14 @@ impl Copies {
             several => format!("only {} have", several.join(", ")),
         };
         let owners = owners.join(", ");
-        Err(format!(
+        Err(evidence!(
+            "too-few-copies",
             "{least} of the owners of {key} ({owners}) must have the acknowledged write {write}, but {holders} it"
         ))
     }
 
     /// Checks that at least `least` of the nodes have every acknowledged write to the key.
-    pub fn all_held(&self, key: Key, nodes: &[NodeId], least: u32) -> Result<(), String> {
+    pub fn all_held(&self, key: Key, nodes: &[NodeId], least: u32) -> Result<(), Evidence> {
         let acknowledged = self.keys.get(&key).map_or(&[][..], |of_key| &of_key.acknowledged);
         acknowledged.iter().try_for_each(|(write, _)| self.is_held(key, *write, nodes, least))
     }
@@ -176,20 +179,20 @@ impl Copies {
         &self,
         survivors: &[bool],
         owners: impl Fn(Partition) -> &'a [NodeId],
-    ) -> Result<(), String> {
+    ) -> Result<(), Evidence> {
         for (key, of_key) in &self.keys {
             let within: Vec<(&NodeId, &Copy)> =
                 of_key.copies.iter().filter(|(node, _)| survivors[node.index()]).collect();
             let Some((first, copy)) = within.first() else { continue };
             let owners = owners(of_key.partition);
             if let Some((node, _)) = within.iter().find(|(node, _)| !owners.contains(node)) {
-                return Err(format!("{node} keeps a copy of {key}, but its owners are {owners:?}"));
+                return Err(phrase!("{node} keeps a copy of {key}, but its owners are {owners:?}"));
             }
             if let Some(node) = owners.iter().find(|node| !of_key.copies.contains_key(node)) {
-                return Err(format!("{node} owns {key} but has no copy, although {first} has one"));
+                return Err(phrase!("{node} owns {key} but has no copy, although {first} has one"));
             }
             if let Some((node, _)) = within.iter().find(|(_, other)| other != copy) {
-                return Err(format!("{first} and {node} have different copies of {key}"));
+                return Err(phrase!("{first} and {node} have different copies of {key}"));
             }
         }
         Ok(())

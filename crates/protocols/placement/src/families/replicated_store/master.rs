@@ -7,6 +7,7 @@ use crate::families::replicated_store::facts::place;
 use crate::families::replicated_store::{RingVersion, Table};
 use serde::Deserialize;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 
 /// The reference implementation scans all points, so it checks only about this many partitions of a version.
@@ -118,7 +119,10 @@ impl Master {
         let sets = self.settings.administrator.iter().flat_map(|administrator| &administrator.sets);
         let is_listed = sets.chain(ordered).any(|set| set.iter().copied().collect::<SortedSet<_>>() == self.wanted);
         results.require(place::WANTED_MEMBERS, is_listed, || {
-            format!("the master stored the wish for {members:?}, which is not a set of the administrator")
+            evidence!(
+                "unwanted-members",
+                "the master stored the wish for {members:?}, which is not a set of the administrator"
+            )
         });
     }
 
@@ -126,10 +130,19 @@ impl Master {
     pub fn reviewed(&mut self, results: &mut CheckResults) {
         results.require(place::SILENT_ARE_SUSPECTED, self.suspected == self.dead, || {
             let limit = self.settings.suspect_after;
-            format!("the master suspects {:?}, but {:?} were silent for over {limit} rounds", self.suspected, self.dead)
+            evidence!(
+                "wrong-suspects",
+                "the master suspects {:?}, but {:?} were silent for over {limit} rounds",
+                self.suspected,
+                self.dead
+            )
         });
         results.require(place::WANTED_MEMBERS, !self.owes_change, || {
-            format!("the master keeps the members {:?}, although it should have changed them", self.aim)
+            evidence!(
+                "members-kept",
+                "the master keeps the members {:?}, although it should have changed them",
+                self.aim
+            )
         });
 
         self.dead.clear();
@@ -167,9 +180,11 @@ impl Master {
         let aim: SortedSet<NodeId> = members.iter().copied().collect();
         let completes = self.moves && aim == self.aim;
         results.require(place::WANTED_MEMBERS, completes || self.is_right(&aim), || {
-            format!(
+            evidence!(
+                "wrong-members",
                 "{ring} leads to the members {members:?}, but {:?} are wanted and {:?} dead",
-                self.wanted, self.dead
+                self.wanted,
+                self.dead
             )
         });
         if members.len() >= self.settings.copies as usize {
@@ -183,12 +198,15 @@ impl Master {
     }
 
     /// Checks that partitions belong, or move, to their preference lists. The order in a list does not matter.
-    fn follows_ring(&mut self, ring: RingVersion, members: &[NodeId], table: &Table) -> Result<(), String> {
+    fn follows_ring(&mut self, ring: RingVersion, members: &[NodeId], table: &Table) -> Result<(), Evidence> {
         for (partition, placement) in table.iter().step_by(table.iter().count().div_ceil(SAMPLE).max(1)) {
             let owners = if placement.moves() { &placement.next } else { &placement.owners };
             let right = self.expected.replicas(members, partition.0);
             ensure(right.iter().all(|node| owners.contains(node)), || {
-                format!("{ring} gives {partition} to {owners:?}, but its preference list is {right:?}")
+                evidence!(
+                    "wrong-owners",
+                    "{ring} gives {partition} to {owners:?}, but its preference list is {right:?}"
+                )
             })?;
         }
         Ok(())

@@ -11,6 +11,7 @@ use crate::families::rounds::Rounds;
 use serde_json::Value;
 use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config, read_setting};
 use splitbrain_core::spec::salt::salt_of;
 use splitbrain_families::store::{Element, Key, Reply};
@@ -154,21 +155,21 @@ impl Oracle<ReplicatedStore> for StoreOracle {
 
     /// Checks that no partition moves, that all survivors use the latest version of the ring, and that they own all
     /// partitions. Every key must have identical copies on its owners and nowhere else.
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         let Some((ring, table)) = self.tables.latest() else { return Ok(()) };
         if let Some((partition, placement)) = table.iter().find(|(_, placement)| placement.moves()) {
-            return Err(format!("{partition} is still moving in {ring}: {placement}"));
+            return Err(phrase!("{partition} is still moving in {ring}: {placement}"));
         }
         let well = |node: &NodeId| survivors[node.index()];
         let lags = |node: &NodeId| well(node) && self.tables.adopted(*node) != ring;
         if let Some(node) = NodeId::all(survivors.len() as u32).find(lags) {
-            return Err(format!("{node} still uses {}, although {ring} exists", self.tables.adopted(node)));
+            return Err(phrase!("{node} still uses {}, although {ring} exists", self.tables.adopted(node)));
         }
         let gone = table.iter().find_map(|(partition, placement)| {
             placement.owners.iter().find(|owner| !well(owner)).map(|owner| (partition, *owner))
         });
         if let Some((partition, owner)) = gone {
-            return Err(format!("{owner} owns {partition} in {ring}, but it does not recover"));
+            return Err(phrase!("{owner} owns {partition} in {ring}, but it does not recover"));
         }
         self.copies.is_quiescent(survivors, |partition| self.tables.owners(partition))
     }
@@ -205,7 +206,10 @@ impl StoreOracle {
             StoreFact::Dropped { key, partition } => {
                 self.copies.dropped(node, *key);
                 let left = self.copies.all_held(*key, self.tables.owners(*partition), self.rules.writes);
-                results.check(place::NO_LOST_KEY, left.map_err(|why| format!("{node} dropped its copy: {why}")));
+                results.check(
+                    place::NO_LOST_KEY,
+                    left.map_err(|why| evidence!("dropped-copy", "{node} dropped its copy: {why}")),
+                );
             }
             // A wrong `Transferred` shows when the partition changes its owners, and acknowledged writes are checked
             // when the client receives the reply. The other facts concern repairs and the master.
@@ -226,11 +230,14 @@ impl StoreOracle {
             StoreFact::Collected { key, found, .. } => {
                 let (ring, reads) = (self.tables.adopted(node), self.rules.reads);
                 results.require(place::OWNERS_SERVE, self.writes_back || found.len() as u32 >= reads, || {
-                    format!("{node} read {key} from {} of {reads} owners under {ring}", found.len())
+                    evidence!("small-quorum", "{node} read {key} from {} of {reads} owners under {ring}", found.len())
                 });
                 for (owner, _) in found {
                     results.require(place::OWNERS_SERVE, self.served.contains(&(ring, *key, *owner)), || {
-                        format!("{node} counted a copy of {key} from {owner}, which has not served it under {ring}")
+                        evidence!(
+                            "unserved-copy",
+                            "{node} counted a copy of {key} from {owner}, which has not served it under {ring}"
+                        )
                     });
                 }
             }
@@ -251,7 +258,10 @@ impl StoreOracle {
                 if self.copies.partition_of(*key).is_some_and(may_serve) {
                     let is_stored = writes.iter().all(|write| includes(kept, *write));
                     results.require(place::READ_REPAIR, is_stored, || {
-                        format!("{node} got a newer copy of {key} with {writes:?}, but did not store it")
+                        evidence!(
+                            "not-repaired",
+                            "{node} got a newer copy of {key} with {writes:?}, but did not store it"
+                        )
                     });
                 }
             }
@@ -303,7 +313,11 @@ impl StoreOracle {
 
         let is_held = |write| self.copies.is_held(key, write, self.owners_of(key), self.rules.writes).is_ok();
         results.require(place::WRITTEN_BACK, self.copies.puts(key, *element).any(is_held), || {
-            format!("{node} read {element} from {key}, which fewer than {} of its owners have", self.rules.writes)
+            evidence!(
+                "minority-read",
+                "{node} read {element} from {key}, which fewer than {} of its owners have",
+                self.rules.writes
+            )
         });
     }
 
@@ -327,7 +341,7 @@ impl StoreOracle {
             }
             for key in self.copies.keys_of(partition) {
                 let whole = self.copies.all_held(key, &placement.owners, self.rules.writes);
-                let explained = |why| format!("{partition} moves in {ring}: {why}");
+                let explained = |why| evidence!("wrong-move", "{partition} moves in {ring}: {why}");
                 results.check(place::HANDED_OVER_WHOLE, whole.map_err(explained));
             }
         }

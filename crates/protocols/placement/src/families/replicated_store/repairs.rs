@@ -2,6 +2,7 @@
 
 use crate::families::replicated_store::copies::includes;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_families::store::Key;
 
 /// For each coordinator, the repairs that its last read still demands.
@@ -16,12 +17,14 @@ impl Repairs {
         key: Key,
         writes: &[RequestId],
         found: &[(NodeId, Vec<RequestId>)],
-    ) -> Result<(), String> {
+    ) -> Result<(), Evidence> {
         let outdated = found.iter().filter(|(_, copy)| !writes.iter().all(|write| includes(copy, *write)));
         let before = self.0.insert(node, outdated.map(|(owner, _)| (key, *owner)).collect());
 
         match before.unwrap_or_default().first() {
-            Some((key, owner)) => Err(format!("{node} found an outdated copy of {key} on {owner}, and left it so")),
+            Some((key, owner)) => {
+                Err(evidence!("outdated-copy", "{node} found an outdated copy of {key} on {owner}, and left it so"))
+            }
             None => Ok(()),
         }
     }

@@ -2,6 +2,7 @@
 
 use crate::families::replicated_store::{Partition, Placement, RingVersion, Table};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 /// The content of each version, and the version that each node uses.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Tables {
@@ -18,23 +19,24 @@ impl Tables {
 
     /// Checks that a version has the same content at every node. Returns `Ok(true)` for the first report of the
     /// version.
-    pub fn report(&mut self, node: NodeId, ring: RingVersion, table: &Table) -> Result<bool, String> {
+    pub fn report(&mut self, node: NodeId, ring: RingVersion, table: &Table) -> Result<bool, Evidence> {
         match self.known.get(&ring) {
             None => {
                 self.known.insert(ring, (node, table.clone()));
                 Ok(true)
             }
             Some((_, known)) if known == table => Ok(false),
-            Some((first, known)) => {
-                Err(format!("{first} and {node} have different tables for {ring}: `{known}` and `{table}`"))
-            }
+            Some((first, known)) => Err(evidence!(
+                "tables-differ",
+                "{first} and {node} have different tables for {ring}: `{known}` and `{table}`"
+            )),
         }
     }
 
     /// Records the version that a node now uses, and checks that it is later than the previous one.
-    pub fn adopt(&mut self, node: NodeId, ring: RingVersion) -> Result<(), String> {
+    pub fn adopt(&mut self, node: NodeId, ring: RingVersion) -> Result<(), Evidence> {
         let before = std::mem::replace(&mut self.adopted[node.index()], ring);
-        if ring > before { Ok(()) } else { Err(format!("{node} adopted {ring} after {before}")) }
+        if ring > before { Ok(()) } else { Err(evidence!("older-ring", "{node} adopted {ring} after {before}")) }
     }
 
     /// Forgets the version of a node, because its disk has lost records.
@@ -73,24 +75,25 @@ impl Tables {
     }
 
     /// Checks that the node uses this version and owns the partition in it.
-    pub fn may_serve(&self, node: NodeId, partition: Partition, ring: RingVersion) -> Result<(), String> {
+    pub fn may_serve(&self, node: NodeId, partition: Partition, ring: RingVersion) -> Result<(), Evidence> {
         let adopted = self.adopted(node);
         if adopted != ring {
-            return Err(format!("{node} answered under {ring}, but its current version is {adopted}"));
+            return Err(evidence!("old-ring", "{node} answered under {ring}, but its current version is {adopted}"));
         }
         let placement = self.known.get(&ring).and_then(|(_, table)| table.get(partition));
         match placement {
             Some(placement) if placement.has(node) => Ok(()),
-            Some(placement) => {
-                Err(format!("{node} answered for {partition}, but in {ring} its owners are `{placement}`"))
-            }
-            None => Err(format!("{node} answered for {partition}, which does not exist in {ring}")),
+            Some(placement) => Err(evidence!(
+                "not-an-owner",
+                "{node} answered for {partition}, but in {ring} its owners are `{placement}`"
+            )),
+            None => Err(evidence!("not-an-owner", "{node} answered for {partition}, which does not exist in {ring}")),
         }
     }
 }
 
 /// Checks that every list of owners in a version consists of `copies` different nodes.
-pub(super) fn distinct(node: NodeId, ring: RingVersion, table: &Table, copies: u32) -> Result<(), String> {
+pub(super) fn distinct(node: NodeId, ring: RingVersion, table: &Table, copies: u32) -> Result<(), Evidence> {
     let whole = |list: &[NodeId]| {
         let repeated = list.iter().enumerate().any(|(place, owner)| list[..place].contains(owner));
         list.len() == copies as usize && !repeated
@@ -98,9 +101,10 @@ pub(super) fn distinct(node: NodeId, ring: RingVersion, table: &Table, copies: u
     let wrong = |placement: &Placement| !whole(&placement.owners) || placement.moves() && !whole(&placement.next);
     match table.iter().find(|(_, placement)| wrong(placement)) {
         None => Ok(()),
-        Some((partition, placement)) => Err(format!(
-            "{node} has the owners `{placement}` for {partition} in {ring}, but each list must name {copies} \
-             different nodes"
+        Some((partition, placement)) => Err(evidence!(
+            "owners-repeat",
+            "{node} has the owners `{placement}` for {partition} in {ring}, but each list must name {copies} different \
+             nodes"
         )),
     }
 }

@@ -8,6 +8,7 @@ use crate::families::replicated_store::{RingVersion, StoreFact};
 use serde::Deserialize;
 use serde_json::Value;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{CheckResults, read_config};
 
 /// The times in the configuration.
@@ -49,7 +50,7 @@ pub(super) struct Timers {
     times: Option<Times>,
     nodes: Vec<Running>,
     /// The evidence of the first late timer. It counts only at the end of a run, because a schedule may delay timers.
-    late: Option<String>,
+    late: Option<Evidence>,
 }
 
 impl Timers {
@@ -82,7 +83,7 @@ impl Timers {
 
                 let times = *self.times.get_or_insert_with(|| read_config(config));
                 if self.late.is_none() {
-                    self.late = running.overdue(times).map(|what| format!("{node} {what}"));
+                    self.late = running.overdue(times).map(|what| evidence!("overdue", "{node} {what}"));
                 }
             }
             _ => {}

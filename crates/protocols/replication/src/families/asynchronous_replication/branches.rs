@@ -3,6 +3,7 @@
 use crate::families::asynchronous_replication::database::hash_of;
 use crate::families::asynchronous_replication::{Position, ReplicationId, Write};
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::ensure;
 use splitbrain_families::store::{Key, Model, Op, Reply};
 use std::collections::BTreeSet;
@@ -53,19 +54,19 @@ impl Content {
     }
 
     /// Checks that the master may remove a key. `most` is the largest number of keys, if there is one.
-    fn may_remove(&self, write: &Write, most: Option<u32>) -> Result<(), String> {
+    fn may_remove(&self, write: &Write, most: Option<u32>) -> Result<(), Evidence> {
         match write {
             Write::Expire { key, now } => match self.keys.get(key) {
                 Some(Some(time)) if time <= now => Ok(()),
-                Some(Some(time)) => Err(format!("{key} expired at {now}, but its expiry time is {time}")),
-                Some(None) => Err(format!("{key} expired at {now}, but it has no expiry time")),
-                None => Err(format!("{key} expired at {now}, but it has no value")),
+                Some(Some(time)) => Err(phrase!("{key} expired at {now}, but its expiry time is {time}")),
+                Some(None) => Err(phrase!("{key} expired at {now}, but it has no expiry time")),
+                None => Err(phrase!("{key} expired at {now}, but it has no value")),
             },
-            Write::Evict(key) if !self.keys.contains_key(key) => Err(format!("{key} was evicted, but it has no value")),
+            Write::Evict(key) if !self.keys.contains_key(key) => Err(phrase!("{key} was evicted, but it has no value")),
             Write::Evict(key) => match most {
                 Some(most) if self.keys.len() > most as usize => Ok(()),
-                Some(most) => Err(format!("{key} was evicted, although no more than {most} keys are there")),
-                None => Err(format!("{key} was evicted, although the number of keys has no limit")),
+                Some(most) => Err(phrase!("{key} was evicted, although no more than {most} keys are there")),
+                None => Err(phrase!("{key} was evicted, although the number of keys has no limit")),
             },
             Write::Execute { .. } | Write::Fill { .. } | Write::Invalidate { .. } => Ok(()),
         }
@@ -116,7 +117,7 @@ impl Branches {
     }
 
     /// Checks that the next write of a history does not remove a key without a reason.
-    pub(super) fn may_remove(&self, at: Position, write: &Write, most: Option<u32>) -> Result<(), String> {
+    pub(super) fn may_remove(&self, at: Position, write: &Write, most: Option<u32>) -> Result<(), Evidence> {
         self.get(at.id).map_or(Ok(()), |branch| branch.content.may_remove(write, most))
     }
 
@@ -143,13 +144,16 @@ impl Branches {
     }
 
     /// Checks that a node has begun the history of a position, and that the position is the next one there.
-    pub(super) fn may_write(&self, node: NodeId, at: Position) -> Result<(), String> {
+    pub(super) fn may_write(&self, node: NodeId, at: Position) -> Result<(), Evidence> {
         let Some(branch) = self.get(at.id).filter(|branch| branch.master == node) else {
-            return Err(format!("{node} executed a write at {at}, but it has not begun that history"));
+            return Err(evidence!(
+                "foreign-history",
+                "{node} executed a write at {at}, but it has not begun that history"
+            ));
         };
         let end = branch.end();
         ensure(at.offset == end + 1, || {
-            format!("{node} executed a write at {at}, but the last one was at {}:{end}", at.id)
+            evidence!("wrong-position", "{node} executed a write at {at}, but the last one was at {}:{end}", at.id)
         })
     }
 
@@ -184,14 +188,17 @@ impl Branches {
     }
 
     /// Checks that a node has the data of this position.
-    pub(super) fn check(&self, node: NodeId, at: Position, state: u64) -> Result<(), String> {
+    pub(super) fn check(&self, node: NodeId, at: Position, state: u64) -> Result<(), Evidence> {
         match self.state_at(at) {
             Some(expected) if expected == state => Ok(()),
             Some(_) => {
                 let master = self.get(at.id).map_or(node, |branch| branch.master);
-                Err(format!("{node} has other data at {at} than its master {master}"))
+                Err(evidence!("other-data", "{node} has other data at {at} than its master {master}"))
             }
-            None => Err(format!("{node} claims to have the data of {at}, but no master has reached that position")),
+            None => Err(evidence!(
+                "unreached-position",
+                "{node} claims to have the data of {at}, but no master has reached that position"
+            )),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use crate::families::asynchronous_replication::Position;
 use splitbrain_core::node::{ClientId, Digest, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::ensure;
 use splitbrain_families::store::{Element, Key, Model, Op};
 use std::collections::BTreeMap;
@@ -55,7 +56,7 @@ impl Database {
     ///
     /// # Errors
     /// Returns evidence if `claimed` is not the number of writes with this one.
-    pub fn execute(&mut self, node: NodeId, request: RequestId, op: &Op, claimed: u64) -> Result<(), String> {
+    pub fn execute(&mut self, node: NodeId, request: RequestId, op: &Op, claimed: u64) -> Result<(), Evidence> {
         let key = op.key();
         self.retire(hash_of(key, self.model.value(key)));
         self.model.execute(request, op);
@@ -65,7 +66,7 @@ impl Database {
         self.changes.entry(key).or_default().push((version, hash_of(key, self.model.value(key))));
         let stored = Stored { sequence: request.sequence, key, version, invalidations: Vec::new() };
         self.writes.insert(request.client, stored);
-        ensure(claimed == version, || format!("{node} calls its write number {version} v{claimed}"))
+        ensure(claimed == version, || evidence!("wrong-version", "{node} calls its write number {version} v{claimed}"))
     }
 
     /// Notes that a value has left the database or the cache of a master.
@@ -80,8 +81,10 @@ impl Database {
     }
 
     /// Checks that a version which a node names exists.
-    pub fn has_reached(&self, node: NodeId, version: u64) -> Result<(), String> {
-        ensure(version <= self.version, || format!("{node} names v{version}, but the database is at v{}", self.version))
+    pub fn has_reached(&self, node: NodeId, version: u64) -> Result<(), Evidence> {
+        ensure(version <= self.version, || {
+            evidence!("future-version", "{node} names v{version}, but the database is at v{}", self.version)
+        })
     }
 
     /// Returns whether a key had this value at this version.

@@ -5,6 +5,7 @@ use crate::families::asynchronous_replication::masters::{Duty, Started};
 use crate::families::asynchronous_replication::timers::not_before;
 use crate::families::asynchronous_replication::{Position, ReplicationId, ReplicationOracle};
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::{Element, Key};
 
@@ -24,7 +25,7 @@ impl ReplicationOracle {
         let branch = self.servers.get(&node).and_then(|server| self.branches.get(server.leads?));
         let is_missing = branch.is_some_and(|branch| !branch.content.keys.contains_key(&key));
         results.require(place::REPLIES_MATCH_DATA, is_missing, || {
-            format!("{node} reported a miss of {key}, but it is not a master that lacks the key")
+            evidence!("false-miss", "{node} reported a miss of {key}, but it is not a master that lacks the key")
         });
 
         let version = self.database.version();
@@ -32,8 +33,8 @@ impl ReplicationOracle {
         let Some(master) = self.master_mut(node) else { return };
         let is_taken = master.leases.contains_key(&key);
         results.require(place::ONE_LEASE_PER_KEY, number.is_none() == is_taken, || match is_taken {
-            true => format!("{node} gave a second lease for {key}"),
-            false => format!("{node} refused a lease for {key}, but none is open"),
+            true => evidence!("second-lease", "{node} gave a second lease for {key}"),
+            false => evidence!("lease-refused", "{node} refused a lease for {key}, but none is open"),
         });
 
         if let Some(number) = number.filter(|_| settings.lease.is_some()) {
@@ -45,7 +46,9 @@ impl ReplicationOracle {
     pub(super) fn lease_ended(&mut self, node: NodeId, key: Key, results: &mut CheckResults) {
         let Some(lasts) = self.rules.mechanisms.and_then(|settings| settings.lease) else { return };
         if let Some(lease) = self.master_mut(node).and_then(|master| master.leases.remove(&key)) {
-            not_before(lease.started.at + lasts, results, || format!("the end of the lease of {node} for {key}"));
+            not_before(lease.started.at + lasts, results, || {
+                evidence!("early-timer", "the end of the lease of {node} for {key}")
+            });
         }
     }
 
@@ -70,7 +73,11 @@ impl ReplicationOracle {
 
             // A value that was read before the lease may have missed an invalidation.
             results.require(place::NO_LATE_FILL, version.is_none_or(|version| version >= lease.version), || {
-                format!("{node} received a value of {key} that was read before its lease, given at v{}", lease.version)
+                evidence!(
+                    "read-before-lease",
+                    "{node} received a value of {key} that was read before its lease, given at v{}",
+                    lease.version
+                )
             });
         }
         if version.is_some() {
@@ -89,12 +96,18 @@ impl ReplicationOracle {
     ) {
         let since = self.branches.get(position.id).and_then(|branch| branch.invalid.get(&key)).copied().unwrap_or(0);
         results.require(place::NO_LATE_FILL, since <= version, || {
-            format!("the value of {key} from v{version} entered the cache at {position}, but v{since} had changed it")
+            evidence!(
+                "stale-fill",
+                "the value of {key} from v{version} entered the cache at {position}, but v{since} had changed it"
+            )
         });
 
         if self.rules.is_cache {
             results.require(place::REPLIES_MATCH_DATA, self.database.had_at(key, value, version), || {
-                format!("{value:?} entered the cache at {position}, but it is not the value of {key} at v{version}")
+                evidence!(
+                    "wrong-fill",
+                    "{value:?} entered the cache at {position}, but it is not the value of {key} at v{version}"
+                )
             });
         }
     }

@@ -5,6 +5,7 @@ use crate::families::asynchronous_replication::leases::Lease;
 use crate::families::asynchronous_replication::rules::Mechanisms;
 use crate::families::asynchronous_replication::{Position, ReplicationFact, ReplicationOracle, Write};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::{Key, Op};
 
@@ -59,7 +60,7 @@ impl ReplicationOracle {
         let duty = self.master_mut(node)?.duty.take()?;
         let write = if let ReplicationFact::Changed { write, .. } = fact { Some(write) } else { None };
 
-        let too_many = || format!("{node} has more keys than `max_keys`, but it evicts none");
+        let too_many = || evidence!("no-eviction", "{node} has more keys than `max_keys`, but it evicts none");
         match &duty {
             Duty::Sample => {
                 results.require(place::EVICTS_LEAST_USED, matches!(fact, ReplicationFact::Sampled { .. }), too_many);
@@ -73,7 +74,7 @@ impl ReplicationOracle {
                 let pauses = |settings: Mechanisms| settings.min_replicas > 0 || settings.planned_failover.is_some();
                 let may_refuse = self.rules.mechanisms.is_some_and(pauses);
                 results.require(place::ONE_LEASE_PER_KEY, is_stored || may_refuse, || {
-                    format!("{node} has not stored a value of {key} that it had to accept")
+                    evidence!("fill-dropped", "{node} has not stored a value of {key} that it had to accept")
                 });
             }
         }
@@ -103,7 +104,8 @@ impl ReplicationOracle {
             Write::Invalidate { key, version } => self.invalidated(node, position, *key, *version, results),
             Write::Expire { .. } | Write::Evict(_) => {
                 let may = self.branches.may_remove(position, write, self.rules.max_keys);
-                results.check(place::REMOVED_FOR_A_REASON, may.map_err(|why| format!("{node}: {why}")));
+                results
+                    .check(place::REMOVED_FOR_A_REASON, may.map_err(|why| evidence!("wrong-change", "{node}: {why}")));
             }
         }
         if let Some(settings) = self.rules.mechanisms {
@@ -121,13 +123,15 @@ impl ReplicationOracle {
     }
 
     /// Checks that a client has made the request that a master executes.
-    pub(super) fn was_asked(&self, node: NodeId, request: RequestId, op: &Op) -> Result<(), String> {
+    pub(super) fn was_asked(&self, node: NodeId, request: RequestId, op: &Op) -> Result<(), Evidence> {
         // Only the last operation of each client is known. The client has given up all earlier ones.
         let last = self.asked.get(&request.client);
         let was_asked = last.is_some_and(|last| {
             request.sequence < last.sequence || request.sequence == last.sequence && last.op == *op
         });
-        ensure(was_asked, || format!("{node} executed `{op}` for {request}, but no client has made that request"))
+        ensure(was_asked, || {
+            evidence!("unrequested", "{node} executed `{op}` for {request}, but no client has made that request")
+        })
     }
 
     fn check_mechanisms(
@@ -142,7 +146,7 @@ impl ReplicationOracle {
         let known = self.known_master(node).epoch;
         let leads = self.servers.get(&node).and_then(|server| server.leads);
         results.require(place::FOLLOWS_LATEST_MASTER, leads == Some(position.id) && known == position.id.epoch, || {
-            format!("{node} executed a write at {position}, but it knows the master of {known}")
+            evidence!("deposed-write", "{node} executed a write at {position}, but it knows the master of {known}")
         });
 
         match write {
@@ -155,7 +159,7 @@ impl ReplicationOracle {
             Write::Fill { key, expires, .. } => {
                 if settings.lease.is_some() {
                     results.require(place::NO_LATE_FILL, duty == Some(Duty::Fill(*key)), || {
-                        format!("a value of {key} entered the cache at {position} without a valid lease")
+                        evidence!("no-lease", "a value of {key} entered the cache at {position} without a valid lease")
                     });
                 }
                 self.check_replicas(node, settings, results);
@@ -166,7 +170,7 @@ impl ReplicationOracle {
             Write::Expire { key, now: claimed } => {
                 if let Some(now) = results.true_time() {
                     results.require(place::EXPIRES_AFTER_TTL, *claimed <= now, || {
-                        format!("{node} let {key} expire for the time {claimed}, but the time is {now}")
+                        evidence!("false-time", "{node} let {key} expire for the time {claimed}, but the time is {now}")
                     });
                 }
             }
@@ -174,10 +178,13 @@ impl ReplicationOracle {
         }
     }
 
-    fn is_first_execution(&self, node: NodeId, position: Position, request: RequestId) -> Result<(), String> {
+    fn is_first_execution(&self, node: NodeId, position: Position, request: RequestId) -> Result<(), Evidence> {
         let last = self.branches.get(position.id).and_then(|branch| branch.content.executed.get(&request.client));
         ensure(last.is_none_or(|(sequence, _)| *sequence < request.sequence), || {
-            format!("{node} executed {request} at {position}, but it had executed this or a later request before")
+            evidence!(
+                "executed-twice",
+                "{node} executed {request} at {position}, but it had executed this or a later request before"
+            )
         })
     }
 
@@ -194,7 +201,10 @@ impl ReplicationOracle {
         if min_replicas > 0 {
             let heard = self.master_mut(node).map_or(0, |master| master.replicas.len());
             results.require(place::ENOUGH_REPLICAS_TO_WRITE, heard >= min_replicas as usize, || {
-                format!("{node} accepted a write, but heard only {heard} of {min_replicas} replicas within {max_lag}")
+                evidence!(
+                    "too-few-replicas",
+                    "{node} accepted a write, but heard only {heard} of {min_replicas} replicas within {max_lag}"
+                )
             });
         }
     }
@@ -216,7 +226,8 @@ impl ReplicationOracle {
         };
         results.require(place::EXPIRES_AFTER_TTL, is_right, || {
             let or_never = |time: Option<Nanos>| time.map_or_else(|| "never".to_owned(), |time| time.to_string());
-            format!(
+            evidence!(
+                "wrong-expiry",
                 "{node} set a key with the expiry time {}, but `ttl` is {}",
                 or_never(expires),
                 or_never(settings.ttl)
@@ -242,14 +253,16 @@ impl ReplicationOracle {
         for (request, started) in master.waiting.iter_mut() {
             started.ticks += 1;
             if started.ticks > settings.overdue_after(settings.wait_timeout) {
-                let evidence = || format!("{request} was waiting at {node} after `wait_timeout`");
+                let evidence = || evidence!("wait-overdue", "{request} was waiting at {node} after `wait_timeout`");
                 self.timers.note_unanswered(node, results, evidence);
             }
         }
         for (key, lease) in master.leases.iter_mut() {
             lease.started.ticks += 1;
             if settings.lease.is_some_and(|lasts| lease.started.ticks > settings.overdue_after(lasts)) {
-                self.timers.note_overdue(results, || format!("the lease of {node} for {key} should have ended"));
+                self.timers.note_overdue(results, || {
+                    evidence!("lease-overdue", "the lease of {node} for {key} should have ended")
+                });
             }
         }
 
@@ -258,7 +271,9 @@ impl ReplicationOracle {
             && let Some(last_tick) = master.last_tick.replace(self.timers.earliest(node))
             && let Some((key, _)) = branch.content.keys.iter().find(|(_, time)| time.is_some_and(|at| at < last_tick))
         {
-            self.timers.note_overdue(results, || format!("{node} still had {key}, which should have expired"));
+            self.timers.note_overdue(results, || {
+                evidence!("expiry-overdue", "{node} still had {key}, which should have expired")
+            });
         }
     }
 
@@ -294,20 +309,24 @@ impl ReplicationOracle {
         let Some(Mechanisms { samples, .. }) = self.rules.mechanisms else { return };
         let Some(master) = self.master_mut(node) else { return };
         results.require(place::EVICTS_LEAST_USED, keys.len() == samples as usize, || {
-            format!("{node} drew {} keys for an eviction, but `samples` is {samples}", keys.len())
+            evidence!("wrong-samples", "{node} drew {} keys for an eviction, but `samples` is {samples}", keys.len())
         });
         master.duty = Some(Duty::Evict(keys.to_vec()));
     }
 
     /// Checks that an evicted key is the least recently used one of the sample.
-    fn evicted(&mut self, node: NodeId, victim: Key, duty: Option<Duty>) -> Result<(), String> {
+    fn evicted(&mut self, node: NodeId, victim: Key, duty: Option<Duty>) -> Result<(), Evidence> {
         let sample = if let Some(Duty::Evict(sample)) = duty { sample } else { Vec::new() };
-        ensure(sample.contains(&victim), || format!("{node} evicted {victim}, which it has not drawn"))?;
+        ensure(sample.contains(&victim), || {
+            evidence!("wrong-victim", "{node} evicted {victim}, which it has not drawn")
+        })?;
 
         let used = &mut self.servers.entry(node).or_default().used;
         let recency = |key: Key| used.iter().position(|other| *other == key);
         let older = sample.into_iter().find(|key| recency(*key) < recency(victim));
         used.retain(|key| *key != victim);
-        older.map_or(Ok(()), |older| Err(format!("{node} evicted {victim}, but {older} was used less recently")))
+        older.map_or(Ok(()), |older| {
+            Err(evidence!("wrong-victim", "{node} evicted {victim}, but {older} was used less recently"))
+        })
     }
 }

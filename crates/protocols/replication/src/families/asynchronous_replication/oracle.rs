@@ -10,6 +10,7 @@ use crate::families::asynchronous_replication::servers::{Known, Servers};
 use crate::families::asynchronous_replication::timers::Timers;
 use crate::families::asynchronous_replication::{AsynchronousReplication, Epoch, Position, ReplicationFact, Write};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 
 /// Follows the histories of the masters, the data of each server, and the knowledge of each sentinel.
@@ -108,26 +109,28 @@ impl Oracle<AsynchronousReplication> for ReplicationOracle {
         if self.rules.is_cache { Vec::new() } else { vec![("acknowledged writes lost", self.lost_writes())] }
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         if self.branches.is_empty() {
             return Ok(());
         }
-        let Some((master, end)) = self.current(survivors) else { return Err("no server is the master".to_owned()) };
+        let Some((master, end)) = self.current(survivors) else { return Err(phrase!("no server is the master")) };
         for node in self.surviving(survivors) {
             let server = self.servers.get(&node);
             if node != master && server.is_some_and(|server| server.leads.is_some()) {
-                return Err(format!("{node} still considers itself the master, although {master} is"));
+                return Err(phrase!("{node} still considers itself the master, although {master} is"));
             }
             match server.and_then(|server| server.position) {
                 Some(position) if position == end => {}
-                Some(position) => return Err(format!("{node} has the data of {position}, but {master} that of {end}")),
-                None => return Err(format!("{node} has no data, but {master} has that of {end}")),
+                Some(position) => {
+                    return Err(phrase!("{node} has the data of {position}, but {master} that of {end}"));
+                }
+                None => return Err(phrase!("{node} has no data, but {master} has that of {end}")),
             }
         }
 
         let Some(branch) = self.branches.get(end.id) else { return Ok(()) };
         match branch.content.cached.iter().find(|(key, cached)| self.database.is_newer(**key, cached.version)) {
-            Some((key, _)) => Err(format!("the value of {key} in the cache is older than in the database")),
+            Some((key, _)) => Err(phrase!("the value of {key} in the cache is older than in the database")),
             None => Ok(()),
         }
     }
@@ -208,7 +211,10 @@ impl ReplicationOracle {
             ReplicationFact::Chosen { epoch, server, position, highest } => {
                 results.require(place::MOST_RECENT_PROMOTED, position >= highest, || {
                     let (has, best) = (describe(position), describe(highest));
-                    format!("in {epoch}, {node} promoted {server}, which has {has}, but another server has {best}")
+                    evidence!(
+                        "not-most-recent",
+                        "in {epoch}, {node} promoted {server}, which has {has}, but another server has {best}"
+                    )
                 });
                 results.check(place::MOST_RECENT_PROMOTED, self.has_reached(server, position));
                 self.chosen(node, epoch, server, results);
@@ -224,7 +230,11 @@ impl ReplicationOracle {
             ReplicationFact::Stored { ref write, version } => self.stored(node, write, version, results),
             ReplicationFact::Loaded { version, .. } => {
                 results.require(place::REPLIES_MATCH_DATA, version == self.database.version(), || {
-                    format!("{node} returned a value of v{version}, but it is at v{}", self.database.version())
+                    evidence!(
+                        "future-version",
+                        "{node} returned a value of v{version}, but it is at v{}",
+                        self.database.version()
+                    )
                 });
             }
         }

@@ -6,6 +6,7 @@ use crate::families::asynchronous_replication::masters::Started;
 use crate::families::asynchronous_replication::timers::not_before;
 use crate::families::asynchronous_replication::{Position, ReplicationOracle};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::{Element, Key, Model, Op, Reply};
 
@@ -58,13 +59,15 @@ impl ReplicationOracle {
             (Outcome::Done(reply), _) => self.master_replied(node, request, asked.op, reply, results),
             (Outcome::Unknown, Some(settings)) => {
                 if let Some(Started { at, .. }) = waited {
-                    not_before(at + settings.wait_timeout, results, || format!("the timeout of {request} at {node}"));
+                    not_before(at + settings.wait_timeout, results, || {
+                        evidence!("early-timer", "the timeout of {request} at {node}")
+                    });
                 }
             }
             (Outcome::Redirect(to), Some(_)) if !self.rules.is_cache => {
                 let master = self.known_master(node).master;
                 results.require(place::FOLLOWS_LATEST_MASTER, *to == master, || {
-                    format!("{node} sent {request} to {to}, but its master is {master}")
+                    evidence!("wrong-redirect", "{node} sent {request} to {to}, but its master is {master}")
                 });
             }
             (Outcome::Unknown | Outcome::Redirect(_) | Outcome::Refused(_), _) => {}
@@ -74,7 +77,7 @@ impl ReplicationOracle {
     fn master_replied(&mut self, node: NodeId, request: RequestId, op: Op, reply: &Reply, results: &mut CheckResults) {
         let leads = self.servers.get(&node).and_then(|server| server.leads);
         let Some((id, branch)) = leads.and_then(|id| Some((id, self.branches.get_mut(id)?))) else {
-            let evidence = format!("{node} answered {request} with {reply}, but it is not a master");
+            let evidence = evidence!("wrong-reply", "{node} answered {request} with {reply}, but it is not a master");
             return results.check(place::REPLIES_MATCH_DATA, Err(evidence));
         };
         results.check(place::REPLIES_MATCH_DATA, matches(node, request, &op, reply, &branch.content.model));
@@ -103,7 +106,10 @@ impl ReplicationOracle {
         let wait = self.rules.wait;
         if wait > 0 {
             results.require(place::CONFIRMED_BY_REPLICAS, copies >= wait as usize, || {
-                format!("{node} acknowledged {request}, but only {copies} of {wait} required replicas have it")
+                evidence!(
+                    "acknowledged-early",
+                    "{node} acknowledged {request}, but only {copies} of {wait} required replicas have it"
+                )
             });
         }
     }
@@ -118,13 +124,14 @@ impl ReplicationOracle {
     ) {
         if let (Op::Get(key), Reply::Value(value)) = (asked.op, reply) {
             return results.require(place::REPLIES_MATCH_DATA, self.was_visible(key, value, asked.moment), || {
-                format!(
+                evidence!(
+                    "wrong-reply",
                     "{node} answered {request} with {reply}, but no master or database has had that since it arrived"
                 )
             });
         }
         results.require(place::REPLIES_MATCH_DATA, self.database.model.answer(request) == Some(reply), || {
-            format!("{node} answered {request} with {reply}, but the database never did")
+            evidence!("wrong-reply", "{node} answered {request} with {reply}, but the database never did")
         });
         if self.rules.mechanisms.is_none() {
             return;
@@ -132,7 +139,11 @@ impl ReplicationOracle {
 
         let invalidations = self.database.invalidations(request);
         results.require(place::INVALIDATED_BEFORE_ANSWER, !invalidations.is_empty(), || {
-            format!("{node} acknowledged {request}, but no master has deleted {} since the write", asked.op.key())
+            evidence!(
+                "acknowledged-early",
+                "{node} acknowledged {request}, but no master has deleted {} since the write",
+                asked.op.key()
+            )
         });
         let copies = |at: &Position| Some(self.copies(self.branches.get(at.id)?.master, *at));
         self.check_confirmed(node, request, invalidations.iter().filter_map(copies).max().unwrap_or(0), results);
@@ -161,13 +172,15 @@ impl ReplicationOracle {
 }
 
 /// Compares an answer with that of the model.
-fn matches(node: NodeId, request: RequestId, op: &Op, reply: &Reply, model: &Model) -> Result<(), String> {
+fn matches(node: NodeId, request: RequestId, op: &Op, reply: &Reply, model: &Model) -> Result<(), Evidence> {
     let expected = match op {
         Op::Get(key) => Some(Reply::Value(model.value(*key).to_vec())),
         Op::Put(..) | Op::Delete(_) | Op::Append(..) | Op::Cas(..) => model.answer(request).cloned(),
     };
     let Some(expected) = expected else {
-        return Err(format!("{node} answered {request} with {reply}, but has not executed it"));
+        return Err(evidence!("wrong-reply", "{node} answered {request} with {reply}, but has not executed it"));
     };
-    ensure(expected == *reply, || format!("{node} answered {request} with {reply}, but its data says {expected}"))
+    ensure(expected == *reply, || {
+        evidence!("wrong-reply", "{node} answered {request} with {reply}, but its data says {expected}")
+    })
 }

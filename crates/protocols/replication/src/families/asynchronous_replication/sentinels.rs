@@ -5,6 +5,7 @@ use crate::families::asynchronous_replication::rules::Mechanisms;
 use crate::families::asynchronous_replication::timers::not_before;
 use crate::families::asynchronous_replication::{Epoch, Position, ReplicationOracle};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 
 /// What a sentinel has heard since its start.
@@ -57,7 +58,7 @@ impl ReplicationOracle {
         let sentinel = self.sentinels.entry(node).or_default();
         let down = settings.ticks_in(settings.down_after);
         results.require(place::DOWN_AFTER_SILENCE, sentinel.suspects || sentinel.silent < down, || {
-            format!("{node} does not suspect its master after {down} heartbeats without an answer")
+            evidence!("no-suspicion", "{node} does not suspect its master after {down} heartbeats without an answer")
         });
 
         // The counters stop where no rule needs more, so that the exhaustive search ends.
@@ -72,7 +73,12 @@ impl ReplicationOracle {
             sentinel.idle += 1;
             let wait = if sentinel.voted.is_some() { settings.failover_timeout * 2 } else { settings.ping };
             if sentinel.idle > settings.overdue_after(wait) {
-                let evidence = || format!("{node} had known for over {wait} that its master is down, and did nothing");
+                let evidence = || {
+                    evidence!(
+                        "no-failover",
+                        "{node} had known for over {wait} that its master is down, and did nothing"
+                    )
+                };
                 self.timers.note_overdue(results, evidence);
             }
         }
@@ -102,13 +108,22 @@ impl ReplicationOracle {
         let Some(settings) = self.rules.mechanisms else { return };
         let known = self.known_master(node);
         results.require(place::DOWN_AFTER_SILENCE, known.epoch == epoch && known.master == master, || {
-            format!("{node} suspects {master} in {epoch}, but its master is {} in {}", known.master, known.epoch)
+            evidence!(
+                "other-master",
+                "{node} suspects {master} in {epoch}, but its master is {} in {}",
+                known.master,
+                known.epoch
+            )
         });
 
         let sentinel = self.sentinels.entry(node).or_default();
         let needed = settings.ticks_in(settings.down_after);
         results.require(place::DOWN_AFTER_SILENCE, sentinel.silent >= needed, || {
-            format!("{node} suspects {master} after {} of {needed} heartbeats without an answer", sentinel.silent)
+            evidence!(
+                "suspected-early",
+                "{node} suspects {master} after {} of {needed} heartbeats without an answer",
+                sentinel.silent
+            )
         });
         sentinel.suspects = true;
     }
@@ -124,7 +139,10 @@ impl ReplicationOracle {
             return;
         }
         results.require(place::DOWN_AFTER_SILENCE, self.suspects(node, epoch), || {
-            format!("{node} agrees that the master of {epoch} is down, but it does not suspect that master")
+            evidence!(
+                "false-agreement",
+                "{node} agrees that the master of {epoch} is down, but it does not suspect that master"
+            )
         });
     }
 
@@ -139,10 +157,10 @@ impl ReplicationOracle {
     pub(super) fn ordered(&mut self, node: NodeId, epoch: Epoch, results: &mut CheckResults) {
         let Some(settings) = self.rules.mechanisms else { return };
         results.require(place::FAILOVER_BY_QUORUM, settings.planned_failover.is_some(), || {
-            format!("{node} starts a planned failover in {epoch}, but nobody has ordered one")
+            evidence!("not-ordered", "{node} starts a planned failover in {epoch}, but nobody has ordered one")
         });
         not_before(settings.planned_failover.unwrap_or_default(), results, || {
-            format!("the planned failover of {node}")
+            evidence!("early-timer", "the planned failover of {node}")
         });
         self.sentinels.entry(node).or_default().ordered = Some(epoch);
     }
@@ -151,26 +169,29 @@ impl ReplicationOracle {
     pub(super) fn voted(&mut self, node: NodeId, epoch: Epoch, candidate: NodeId, results: &mut CheckResults) {
         let first = *self.votes.entry((node, epoch)).or_insert(candidate);
         results.require(place::ONE_VOTE_PER_EPOCH, first == candidate, || {
-            format!("{node} voted for {candidate} in {epoch}, but had already voted for {first}")
+            evidence!("two-votes", "{node} voted for {candidate} in {epoch}, but had already voted for {first}")
         });
 
         let Some(settings) = self.rules.mechanisms else { return };
         let known = self.known_master(node).epoch;
         results.require(place::FOLLOWS_LATEST_MASTER, epoch > known, || {
-            format!("{node} voted in {epoch}, but it already knows the master of {known}")
+            evidence!("old-vote", "{node} voted in {epoch}, but it already knows the master of {known}")
         });
 
         let sentinel = self.sentinels.entry(node).or_default();
         if candidate == node && sentinel.ordered != Some(epoch) {
             let agreeing = sentinel.agreement();
             results.require(place::FAILOVER_BY_QUORUM, agreeing >= settings.quorum, || {
-                format!(
+                evidence!(
+                    "no-quorum",
                     "{node} starts a failover in {epoch}, but only {agreeing} of {} sentinels agree",
                     settings.quorum
                 )
             });
             if let Some(voted) = sentinel.voted {
-                not_before(voted + settings.failover_timeout, results, || format!("the failover of {node} in {epoch}"));
+                not_before(voted + settings.failover_timeout, results, || {
+                    evidence!("early-timer", "the failover of {node} in {epoch}")
+                });
             }
         }
 
@@ -182,7 +203,7 @@ impl ReplicationOracle {
     /// Counts a vote that a candidate has received, if the voter has really cast it.
     pub(super) fn heard_vote(&mut self, node: NodeId, voter: NodeId, epoch: Epoch, results: &mut CheckResults) {
         results.require(place::FAILOVER_BY_QUORUM, self.votes.get(&(voter, epoch)) == Some(&node), || {
-            format!("{node} received the vote of {voter} in {epoch}, but {voter} has not voted for it")
+            evidence!("false-vote", "{node} received the vote of {voter} in {epoch}, but {voter} has not voted for it")
         });
         if let Some((own, voters)) = &mut self.sentinels.entry(node).or_default().candidacy
             && *own == epoch
@@ -205,13 +226,16 @@ impl ReplicationOracle {
         let is_elected = votes * 2 > sentinels as usize && votes >= settings.quorum as usize;
         results.require(place::FAILOVER_BY_QUORUM, is_elected, || {
             let quorum = settings.quorum;
-            format!("{node} promoted {server} in {epoch} with {votes} of {sentinels} votes and a quorum of {quorum}")
+            evidence!(
+                "too-few-votes",
+                "{node} promoted {server} in {epoch} with {votes} of {sentinels} votes and a quorum of {quorum}"
+            )
         });
 
         let is_best = is_best_choice(sentinel, server, (sentinel.ordered == Some(epoch)).then_some(master), &settings);
         results.check(
             place::MOST_RECENT_PROMOTED,
-            is_best.map_err(|why| format!("in {epoch}, {node} promoted {server}, {why}")),
+            is_best.map_err(|why| evidence!("wrong-choice", "in {epoch}, {node} promoted {server}, {why}")),
         );
     }
 }
@@ -223,21 +247,21 @@ fn is_best_choice(
     chosen: NodeId,
     replaced: Option<NodeId>,
     settings: &Mechanisms,
-) -> Result<(), String> {
+) -> Result<(), Evidence> {
     let down = settings.ticks_in(settings.down_after);
     let (silent, position) = sentinel.servers.get(&chosen).copied().unwrap_or_default();
-    ensure(silent < down, || format!("which has not answered {down} heartbeats"))?;
+    ensure(silent < down, || phrase!("which has not answered {down} heartbeats"))?;
 
     for (other, (silent, theirs)) in sentinel.servers.iter().filter(|(other, _)| Some(**other) != replaced) {
         ensure(*silent >= down || *theirs <= position, || {
-            format!("which has {}, but {other} has {}", describe(position), describe(*theirs))
+            phrase!("which has {}, but {other} has {}", describe(position), describe(*theirs))
         })?;
     }
 
     // An empty master makes all replicas drop their data, so a server with data gets time to return.
     let patience = settings.ticks_in(settings.down_after + settings.failover_timeout);
     ensure(position.is_some() || sentinel.silent >= patience, || {
-        "which has no data, without waiting for a server that has some".to_owned()
+        phrase!("which has no data, without waiting for a server that has some")
     })
 }
 

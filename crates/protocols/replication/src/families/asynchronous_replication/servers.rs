@@ -7,6 +7,7 @@ use crate::families::asynchronous_replication::rules::Persistence;
 use crate::families::asynchronous_replication::sentinels::describe;
 use crate::families::asynchronous_replication::{Epoch, Position, ReplicationId, ReplicationOracle};
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::Key;
 
@@ -80,11 +81,14 @@ impl ReplicationOracle {
     }
 
     /// Checks that a server has been at a position at some time.
-    pub(super) fn has_reached(&self, node: NodeId, position: Option<Position>) -> Result<(), String> {
+    pub(super) fn has_reached(&self, node: NodeId, position: Option<Position>) -> Result<(), Evidence> {
         let Some(position) = position else { return Ok(()) };
         let highest = self.servers.get(&node).and_then(|server| server.reached.get(&position.id));
         ensure(highest.is_some_and(|highest| *highest >= position.offset), || {
-            format!("a sentinel believes that {node} has {position}, but {node} has never reached that position")
+            evidence!(
+                "false-belief",
+                "a sentinel believes that {node} has {position}, but {node} has never reached that position"
+            )
         })
     }
 
@@ -92,13 +96,16 @@ impl ReplicationOracle {
     fn check_master(&mut self, node: NodeId, epoch: Epoch, results: &mut CheckResults) {
         let master = *self.masters.entry(epoch).or_insert(node);
         results.require(place::ONE_MASTER_PER_EPOCH, master == node, || {
-            format!("{node} is the master of {epoch}, but so is {master}")
+            evidence!("two-masters", "{node} is the master of {epoch}, but so is {master}")
         });
 
         if self.rules.mechanisms.is_some() {
             let chosen = if epoch == Epoch(1) { Some(NodeId::new(0)) } else { self.promoted.get(&epoch).copied() };
             results.require(place::FAILOVER_BY_QUORUM, chosen == Some(node), || {
-                format!("{node} is treated as the master of {epoch}, but no sentinel has promoted it in that epoch")
+                evidence!(
+                    "not-promoted",
+                    "{node} is treated as the master of {epoch}, but no sentinel has promoted it in that epoch"
+                )
             });
         }
     }
@@ -107,7 +114,11 @@ impl ReplicationOracle {
     pub(super) fn configured_master(&mut self, node: NodeId, next: Known, results: &mut CheckResults) {
         let before = self.known_master(node).epoch;
         results.require(place::FOLLOWS_LATEST_MASTER, next.epoch > before, || {
-            format!("{node} adopted the master of {}, but it already knew that of {before}", next.epoch)
+            evidence!(
+                "older-master",
+                "{node} adopted the master of {}, but it already knew that of {before}",
+                next.epoch
+            )
         });
         self.check_master(next.master, next.epoch, results);
         self.known.insert(node, next);
@@ -156,7 +167,8 @@ impl ReplicationOracle {
         if let Some((id, before)) = self.branches.before(position.id).filter(|_| !has_lost) {
             let known = before.acknowledged;
             results.require(place::LOST_ONLY_BY_FAILOVER, kept >= known, || {
-                format!(
+                evidence!(
+                    "acknowledged-write-lost",
                     "{node} restarted with {kept} writes as the master, but the write at {id}:{known} was acknowledged"
                 )
             });
@@ -173,15 +185,15 @@ impl ReplicationOracle {
     }
 
     /// Checks that a history has a new ID of the master's epoch, and continues the data that the master really has.
-    fn is_new_history(&self, node: NodeId, epoch: Epoch, at: Position, from: Option<Position>) -> Result<(), String> {
+    fn is_new_history(&self, node: NodeId, epoch: Epoch, at: Position, from: Option<Position>) -> Result<(), Evidence> {
         let is_new = self.branches.get(at.id).is_none() && at.id.epoch == epoch;
         ensure(is_new && self.known_master(node).epoch == epoch, || {
-            format!("{node} began the history {}, which is not a new one of its epoch", at.id)
+            evidence!("history-reused", "{node} began the history {}, which is not a new one of its epoch", at.id)
         })?;
 
         let has = self.servers.get(&node).and_then(|server| server.position);
         ensure(from == has && at.offset == has.map_or(0, |has| has.offset), || {
-            format!("{node} began at {at} with {}, but it has {}", describe(from), describe(has))
+            evidence!("wrong-start", "{node} began at {at} with {}, but it has {}", describe(from), describe(has))
         })
     }
 
@@ -199,21 +211,24 @@ impl ReplicationOracle {
     }
 
     /// Checks that a replica takes only newer data, and only from the master that it follows.
-    fn is_from_master(&self, node: NodeId, position: Position) -> Result<(), String> {
+    fn is_from_master(&self, node: NodeId, position: Position) -> Result<(), Evidence> {
         let followed = self.known_master(node).master;
         let writer = self.branches.get(position.id).map_or(followed, |branch| branch.master);
         ensure(writer == followed && followed != node, || {
-            format!("{node} accepted {position} from {writer}, but its master is {followed}")
+            evidence!("not-from-master", "{node} accepted {position} from {writer}, but its master is {followed}")
         })?;
 
         let before = self.servers.get(&node).and_then(|server| server.position);
-        ensure(before < Some(position), || format!("{node} went from {} back to {position}", describe(before)))
+        ensure(before < Some(position), || {
+            evidence!("went-back", "{node} went from {} back to {position}", describe(before))
+        })
     }
 
     /// Handles the data that a server has loaded after a restart.
     pub(super) fn restored(&mut self, node: NodeId, position: Position, results: &mut CheckResults) {
         if self.persistence() == Some(Persistence::None) {
-            let evidence = format!("{node} restarted with {position}, but `persistence` is `none`");
+            let evidence =
+                evidence!("restored-without-disk", "{node} restarted with {position}, but `persistence` is `none`");
             results.check(place::KEPT_ON_DISK, Err(evidence));
         }
 
@@ -231,7 +246,11 @@ impl ReplicationOracle {
         let Some(server) = self.servers.get(&node).filter(|server| !server.has_lost) else { return };
         if let Some(saved) = server.saved.filter(|_| self.rules.mechanisms.is_some()) {
             results.require(place::KEPT_ON_DISK, server.position >= Some(saved), || {
-                format!("{node} restarted with {}, but {saved} must have been on its disk", describe(server.position))
+                evidence!(
+                    "not-on-disk",
+                    "{node} restarted with {}, but {saved} must have been on its disk",
+                    describe(server.position)
+                )
             });
         }
     }
@@ -249,13 +268,18 @@ impl ReplicationOracle {
         let server = self.servers.get(&node);
         let has = server.and_then(|server| server.position);
         results.require(place::MOST_RECENT_PROMOTED, position == has, || {
-            format!("{node} tells a sentinel that it has {}, but it has {}", describe(position), describe(has))
+            evidence!(
+                "wrong-position",
+                "{node} tells a sentinel that it has {}, but it has {}",
+                describe(position),
+                describe(has)
+            )
         });
 
         let leads = server.and_then(|server| server.leads).map(|id| id.epoch);
         let known = self.known_master(node).epoch;
         results.require(place::FOLLOWS_LATEST_MASTER, leads == is_master.then_some(known), || {
-            format!("{node} tells a sentinel a role that it does not have in {known}")
+            evidence!("wrong-role", "{node} tells a sentinel a role that it does not have in {known}")
         });
     }
 
@@ -264,7 +288,7 @@ impl ReplicationOracle {
         let Some(settings) = self.rules.mechanisms else { return };
         let Some(server) = self.servers.get(&node) else { return };
         let Some(end) = server.position.filter(|_| server.leads.is_some()) else {
-            let evidence = format!("{node} sends its data to a replica, but it is not a master");
+            let evidence = evidence!("not-master", "{node} sends its data to a replica, but it is not a master");
             return results.check(place::FOLLOWS_LATEST_MASTER, Err(evidence));
         };
         let kept = end.offset.saturating_sub(server.loaded).min(settings.backlog);
@@ -276,16 +300,25 @@ impl ReplicationOracle {
             let reaches = |tip: Position| replica.is_some_and(|at| at.id == tip.id && at.offset <= tip.offset);
             let can_continue = is_in_backlog && (reaches(end) || parent.is_some_and(reaches));
             return results.require(place::PARTIAL_RESYNC, !can_continue, || {
-                format!("{node} sent all data to a replica at {}, but it has the writes up to {end}", describe(replica))
+                evidence!(
+                    "needless-full-sync",
+                    "{node} sent all data to a replica at {}, but it has the writes up to {end}",
+                    describe(replica)
+                )
             });
         }
 
         let origin = replica.and_then(|at| self.branches.origin(at));
         results.require(place::SAME_DATA, origin.is_some_and(|origin| self.branches.includes(end, origin)), || {
-            format!("{node} continued a replica at {}, which is not in the past of {end}", describe(replica))
+            evidence!(
+                "wrong-partial-sync",
+                "{node} continued a replica at {}, which is not in the past of {end}",
+                describe(replica)
+            )
         });
         results.require(place::PARTIAL_RESYNC, is_in_backlog, || {
-            format!(
+            evidence!(
+                "wrong-partial-sync",
                 "{node} continued a replica at {}, but its backlog has {kept} writes up to {end}",
                 describe(replica)
             )

@@ -6,6 +6,7 @@
 
 use crate::families::asynchronous_replication::invariants::place;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The heartbeats of a node since its start.
@@ -25,7 +26,7 @@ pub(super) struct Timers {
     pulses: SortedMap<NodeId, Pulse>,
     /// The evidence of the first timer that was overdue. A schedule may delay any timer, so only the end of a timed run
     /// reports it.
-    overdue: Option<String>,
+    overdue: Option<Evidence>,
     /// The node and the time of that evidence, if it is about an answer that the node has not given.
     unanswered: Option<(NodeId, Nanos)>,
     /// Whether the faults have ended.
@@ -60,20 +61,20 @@ impl Timers {
         pulse.last = Some(now);
 
         let due = pulse.earliest;
-        not_before(due, results, || format!("a heartbeat of {node}"));
+        not_before(due, results, || evidence!("early-timer", "a heartbeat of {node}"));
     }
 
     /// Notes that a timer should have expired by now.
-    pub fn note_overdue(&mut self, results: &CheckResults, evidence: impl FnOnce() -> String) {
+    pub fn note_overdue(&mut self, results: &CheckResults, evidence: impl FnOnce() -> Evidence) {
         if let Some(time) = results.time()
             && self.overdue.is_none()
         {
-            self.overdue = Some(format!("at {}, {}", time.now.rounded(), evidence()));
+            self.overdue = Some(phrase!("at {}, {}", time.now.rounded(), evidence()));
         }
     }
 
     /// Notes that a timer should have made a node answer by now.
-    pub fn note_unanswered(&mut self, node: NodeId, results: &CheckResults, evidence: impl FnOnce() -> String) {
+    pub fn note_unanswered(&mut self, node: NodeId, results: &CheckResults, evidence: impl FnOnce() -> Evidence) {
         if self.overdue.is_none() {
             self.unanswered = results.time().map(|time| (node, time.now));
         }
@@ -109,16 +110,20 @@ impl Timers {
             let (Some(last), Some(shortest)) = (pulse.last, pulse.shortest) else { continue };
             let silent = now.saturating_sub(last.max(calm_since));
             results.require(place::TIMERS_ON_TIME, shortest <= ping * 3 || silent <= ping * 2, || {
-                format!("the heartbeats of {node} were at least {} apart, but `ping` is {ping}", shortest.rounded())
+                evidence!(
+                    "slow-heartbeats",
+                    "the heartbeats of {node} were at least {} apart, but `ping` is {ping}",
+                    shortest.rounded()
+                )
             });
         }
     }
 }
 
 /// Checks that something does not happen before its time.
-pub(super) fn not_before(due: Nanos, results: &mut CheckResults, what: impl FnOnce() -> String) {
+pub(super) fn not_before(due: Nanos, results: &mut CheckResults, what: impl FnOnce() -> Evidence) {
     let Some(now) = results.true_time() else { return };
     results.require(place::TIMERS_ON_TIME, now >= due, || {
-        format!("{} came at {now}, but it was not due before {due}", what())
+        phrase!("{} came at {now}, but it was not due before {due}", what())
     });
 }

@@ -7,6 +7,7 @@ use super::checks::{
 use super::requests::Answer;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Digest, NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::{Action, Reply};
 use splitbrain_families::store::{Element, Key};
@@ -123,8 +124,8 @@ pub(super) struct Stored<'a> {
 }
 
 impl Stored<'_> {
-    fn describe(&self) -> String {
-        format!("after the updates {}, {} is {:?} at {}", self.updates, self.key, self.value, self.node)
+    fn describe(&self) -> Evidence {
+        phrase!("after the updates {}, {} is {:?} at {}", self.updates, self.key, self.value, self.node)
     }
 }
 
@@ -219,23 +220,25 @@ impl Copies {
         let before = object.replicas.remove(&node).unwrap_or_default();
 
         results.require(NO_LOST_UPDATE, updates.includes(&before.updates), || {
-            format!("{node} had the updates {} of {key}, and now has {updates}", before.updates)
+            evidence!("updates-lost", "{node} had the updates {} of {key}, and now has {updates}", before.updates)
         });
         let specified = object.specified(updates);
         if let Some(expected) = &specified {
-            results
-                .require(NO_LOST_UPDATE, value == expected, || format!("{}, expected {expected:?}", stored.describe()));
+            results.require(NO_LOST_UPDATE, value == expected, || {
+                evidence!("wrong-state", "{}, expected {expected:?}", stored.describe())
+            });
         }
 
         let (other, there) = object.values.entry(Digest::of(updates)).or_insert_with(|| (node, value.to_vec()));
-        results
-            .require(STRONG_CONVERGENCE, value == there, || format!("{}, but {there:?} at {other}", stored.describe()));
+        results.require(STRONG_CONVERGENCE, value == there, || {
+            evidence!("wrong-state", "{}, but {there:?} at {other}", stored.describe())
+        });
 
         let mut shown = None;
         if rule != Rule::Unknown {
             let invented = updates.dots().find(|dot| !object.updates.contains_key(dot));
             results.require(EXECUTED_ONCE, invented.is_none(), || {
-                format!("{}, but no node has accepted one of them for this key", stored.describe())
+                evidence!("wrong-state", "{}, but no node has accepted one of them for this key", stored.describe())
             });
 
             if specified.is_none() && invented.is_none() {
@@ -262,10 +265,14 @@ impl Copies {
         let winner = object.winner(stored.updates, stored.value, rule);
         results.require(LATEST_WRITE_WINS, winner.is_some(), || match rule {
             Rule::Arrived(last) => {
-                format!("{}, which is not the value of {last}, the last to arrive", stored.describe())
+                evidence!("wrong-state", "{}, which is not the value of {last}, the last to arrive", stored.describe())
             }
             Rule::Unknown | Rule::Latest => {
-                format!("{}, which is not the value of a write that no other write has seen", stored.describe())
+                evidence!(
+                    "wrong-state",
+                    "{}, which is not the value of a write that no other write has seen",
+                    stored.describe()
+                )
             }
         });
         winner
@@ -276,7 +283,12 @@ impl Copies {
     fn check_loser_stays_hidden(object: &Object, stored: Stored, before: &Replica, results: &mut CheckResults) {
         let is_new = |dot: Dot| !before.updates.contains(dot) && object.has_value(dot, stored.value);
         results.require(LATEST_WRITE_WINS, stored.value == before.value || stored.updates.dots().any(is_new), || {
-            format!("{}, although this write had already lost against {:?}", stored.describe(), before.value)
+            evidence!(
+                "wrong-state",
+                "{}, although this write had already lost against {:?}",
+                stored.describe(),
+                before.value
+            )
         });
     }
 
@@ -299,7 +311,7 @@ impl Copies {
     fn check_read(&self, answer: &Answer, key: Key, found: &[Element], results: &mut CheckResults) {
         let expected = self.read_by(answer, key).map_or(&[][..], |replica| &replica.value);
         results.require(READS_MATCH_STATE, found == expected, || {
-            format!("{}, but its copy of {key} is {expected:?}", answer.describe())
+            evidence!("wrong-read", "{}, but its copy of {key} is {expected:?}", answer.describe())
         });
     }
 
@@ -308,7 +320,7 @@ impl Copies {
         let object = self.objects.entry(key).or_default();
         let dot = dot.filter(|dot| object.is_at(answer.node, *dot));
         results.require(ACKNOWLEDGED_IS_STORED, dot.is_some(), || {
-            format!("{}, but the update is not on its disk", answer.describe())
+            evidence!("not-on-disk", "{}, but the update is not on its disk", answer.describe())
         });
 
         if let Some(update) = dot.and_then(|dot| object.updates.get_mut(&dot)) {
@@ -324,7 +336,10 @@ impl Copies {
         };
         let behind = self.objects.values().filter(is_behind).count();
         results.require(NOTHING_OVERDUE, keys as usize >= behind, || {
-            format!("{node} answered the gossip of {peer} with {keys} keys, but {peer} lacks its updates of {behind}")
+            evidence!(
+                "incomplete-gossip",
+                "{node} answered the gossip of {peer} with {keys} keys, but {peer} lacks its updates of {behind}"
+            )
         });
     }
 

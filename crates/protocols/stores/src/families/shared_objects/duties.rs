@@ -6,6 +6,7 @@
 use super::checks::{NOTHING_OVERDUE, PUSH_AS_CONFIGURED};
 use super::settings::Design;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::version_vector::Dot;
 
@@ -70,13 +71,16 @@ impl Duties {
     pub fn accepted(&mut self, node: NodeId, dot: Dot, design: &Design, results: &mut CheckResults) {
         if design.push {
             let previous = self.nodes[node.index()].unpushed.replace(dot);
-            let result = previous.map_or(Ok(()), |old| Err(format!("{node} has not sent {old} to the other nodes")));
+            let result = previous
+                .map_or(Ok(()), |old| Err(evidence!("not-pushed", "{node} has not sent {old} to the other nodes")));
             results.check(PUSH_AS_CONFIGURED, result);
         }
     }
 
     pub fn pushed(&mut self, node: NodeId, dot: Dot, design: &Design, results: &mut CheckResults) {
-        results.require(PUSH_AS_CONFIGURED, design.push, || format!("{node} sent {dot} at once, but `push` is off"));
+        results.require(PUSH_AS_CONFIGURED, design.push, || {
+            evidence!("needless-push", "{node} sent {dot} at once, but `push` is off")
+        });
         self.nodes[node.index()].unpushed.take_if(|unpushed| *unpushed == dot);
     }
 
@@ -124,12 +128,18 @@ impl Duties {
 
         if design.gossips() && self.nodes.len() > 1 {
             results.require(NOTHING_OVERDUE, *gossiped + period >= then, || {
-                format!("{node} has not gossiped from {gossiped} to {then}, but must do so every {period}")
+                evidence!(
+                    "late-gossip",
+                    "{node} has not gossiped from {gossiped} to {then}, but must do so every {period}"
+                )
             });
         }
         for (request, sent) in polls.values() {
             results.require(NOTHING_OVERDUE, *sent + period >= then, || {
-                format!("{node} has sent nothing for {request} from {sent} to {then}, but must do so every {period}")
+                evidence!(
+                    "late-resend",
+                    "{node} has sent nothing for {request} from {sent} to {then}, but must do so every {period}"
+                )
             });
         }
     }

@@ -8,6 +8,7 @@ use super::requests::{Answer, Requests};
 use super::settings::{Design, Model};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, LogOracle, Term};
 use splitbrain_families::store::sessions::{Action, Op, Reply};
@@ -102,7 +103,10 @@ impl Log {
         let (Some(every), Some(applied)) = (self.snapshot_every, self.applied.get(&node)) else { return };
         let snapshot = self.snapshots.get(&node).copied().unwrap_or_default();
         results.require(NOTHING_OVERDUE, applied.0.saturating_sub(snapshot.0) < every, || {
-            format!("{node} has applied {applied} and its snapshot ends at {snapshot}, but `snapshot_every` is {every}")
+            evidence!(
+                "wrong-snapshot",
+                "{node} has applied {applied} and its snapshot ends at {snapshot}, but `snapshot_every` is {every}"
+            )
         });
     }
 
@@ -139,13 +143,18 @@ impl Log {
 
         if !answer.action().reads_only() {
             results.require(ACKNOWLEDGED_IS_STORED, entry.is_some(), || {
-                format!("{}, but the write is not in the committed log", answer.describe())
+                evidence!("not-committed", "{}, but the write is not in the committed log", answer.describe())
             });
         }
 
         let least = entry.unwrap_or_default();
         results.require(SESSION_TOKENS, (least..=self.committed).contains(&position), || {
-            format!("{}, but the position must be from {least} to {}", answer.describe(), self.committed)
+            evidence!(
+                "wrong-position",
+                "{}, but the position must be from {least} to {}",
+                answer.describe(),
+                self.committed
+            )
         });
 
         if answer.asked.forwards > 0 {
@@ -159,13 +168,13 @@ impl Log {
     fn check_local_read(&self, answer: &Answer, key: Key, position: Index, results: &mut CheckResults) {
         let expected = self.value_at(key, position);
         results.require(READS_MATCH_STATE, answer.reply.values() == expected, || {
-            format!("{}, but {key} is {expected:?} after {position}", answer.describe())
+            evidence!("wrong-read", "{}, but {key} is {expected:?} after {position}", answer.describe())
         });
 
         if self.is_sequential {
             let seen = Index(answer.asked.op.token.time);
             results.require(DEPENDENCIES_FIRST, position >= seen, || {
-                format!("{}, but the client has seen the log up to {seen}", answer.describe())
+                evidence!("wrong-read", "{}, but the client has seen the log up to {seen}", answer.describe())
             });
         }
     }

@@ -4,6 +4,7 @@ use super::checks::{ACKNOWLEDGED_IS_STORED, BUFFERS_IN_ORDER, NOTHING_OVERDUE, R
 use super::requests::{Answer, Requests};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap, Span};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::Action;
 use splitbrain_families::store::{Element, Key};
@@ -82,7 +83,7 @@ impl Memory {
         let must_wait = self.stay.is_some() && !matches!(op.action, Action::TestAndSet(..));
         results.require(BUFFERS_IN_ORDER, is_buffered == must_wait, || {
             let mistake = if is_buffered { "waits in a store buffer" } else { "bypasses its store buffer" };
-            format!("{request} (`{op}`) {mistake}")
+            evidence!("wrong-buffering", "{request} (`{op}`) {mistake}")
         });
     }
 
@@ -97,7 +98,10 @@ impl Memory {
         let buffer = self.buffer(request.client);
         let overtaken = buffer.first().map(|(oldest, _)| oldest.request).filter(|oldest| *oldest != request);
         results.require(BUFFERS_IN_ORDER, overtaken.is_none(), || {
-            format!("{request} reaches the memory while an earlier write of its client is still buffered")
+            evidence!(
+                "out-of-order",
+                "{request} reaches the memory while an earlier write of its client is still buffered"
+            )
         });
 
         if buffer.iter().any(|(other, _)| *other == write) {
@@ -112,7 +116,11 @@ impl Memory {
         let (Some(earliest), Some(time)) = (self.earliest.remove(&request), results.time()) else { return };
         if time.clocks_are_true && !self.has_fences {
             results.require(BUFFERS_IN_ORDER, time.now >= earliest, || {
-                format!("{request} leaves its store buffer at {}, but must stay until {earliest}", time.now)
+                evidence!(
+                    "left-early",
+                    "{request} leaves its store buffer at {}, but must stay until {earliest}",
+                    time.now
+                )
             });
         }
     }
@@ -128,7 +136,7 @@ impl Memory {
         // The reply to a write directly follows its record.
         let latest = self.latest.filter(|(request, _)| *request == answer.request);
         results.require(ACKNOWLEDGED_IS_STORED, latest.is_some(), || {
-            format!("{}, but the write is neither in the memory nor in a buffer", answer.describe())
+            evidence!("write-missing", "{}, but the write is neither in the memory nor in a buffer", answer.describe())
         });
         if let (Action::TestAndSet(..), Some((_, replaced))) = (answer.action(), latest) {
             Self::check_read(answer, replaced, results);
@@ -137,7 +145,12 @@ impl Memory {
 
     fn check_read(answer: &Answer, expected: Option<Element>, results: &mut CheckResults) {
         results.require(READS_MATCH_STATE, answer.reply.values() == expected.as_slice(), || {
-            format!("{}, but the memory has {:?} for this client", answer.describe(), expected.as_slice())
+            evidence!(
+                "wrong-read",
+                "{}, but the memory has {:?} for this client",
+                answer.describe(),
+                expected.as_slice()
+            )
         });
     }
 
@@ -146,7 +159,12 @@ impl Memory {
         let Some(stay) = self.stay else { return };
         for (write, since) in self.buffers.values().flatten() {
             results.require(NOTHING_OVERDUE, *since + stay.max >= then, || {
-                format!("{} has been in its store buffer since {since}, for more than {}", write.request, stay.max)
+                evidence!(
+                    "left-late",
+                    "{} has been in its store buffer since {since}, for more than {}",
+                    write.request,
+                    stay.max
+                )
             });
         }
     }

@@ -5,6 +5,7 @@ use super::load::{GUARDED, KEYS_PER_LOCK};
 use splitbrain_consistency::weak::{self, Budget, Ending, Model, Record, Registers, Timestamp, Verdict};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
@@ -137,7 +138,7 @@ impl Prepared {
             Verdict::Violated(violation) => {
                 let story: Vec<&str> = violation.story.iter().map(|line| line.trim()).collect();
                 let last = violation.lines.last().map_or(self.events, |line| *line as usize) - 1;
-                Err(Failure::Violated(story.join("; "), last))
+                Err(Failure::Refuted(evidence!(format!("{:?}", violation.pattern), "{}", story.join("; ")), last))
             }
         };
         Checked { count: self.reads, verdict }
@@ -162,8 +163,11 @@ fn final_reads_agree(history: &History<SharedObjects>) -> Checked {
             count += 1;
             let [one, other] = [one, other].map(|all| all.get(key).map_or(&[][..], Vec::as_slice));
             if one != other && !unknown.get(key).is_some_and(|late| can_explain(late, one, other)) {
-                let evidence = format!("after the last update, {key} is {one:?} at one node and {other:?} at another");
-                return Checked { count, verdict: Err(Failure::Violated(evidence, place)) };
+                let evidence = evidence!(
+                    "reads-differ",
+                    "after the last update, {key} is {one:?} at one node and {other:?} at another"
+                );
+                return Checked { count, verdict: Err(Failure::Refuted(evidence, place)) };
             }
         }
     }
@@ -199,9 +203,12 @@ fn sections_take_turns(history: &History<SharedObjects>) -> Checked {
         } else if let Some(old) = read.remove(&event.process)
             && let Some(other) = replaced.insert((key, old), event.request)
         {
-            let evidence =
-                format!("{other} and {} both replaced {old:?} in {key} while they held its lock", event.request);
-            return Checked { count: replaced.len() as u64, verdict: Err(Failure::Violated(evidence, place)) };
+            let evidence = evidence!(
+                "two-holders",
+                "{other} and {} both replaced {old:?} in {key} while they held its lock",
+                event.request
+            );
+            return Checked { count: replaced.len() as u64, verdict: Err(Failure::Refuted(evidence, place)) };
         }
     }
     Checked { count: replaced.len() as u64, verdict: Ok(()) }

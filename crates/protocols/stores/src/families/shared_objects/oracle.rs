@@ -11,6 +11,7 @@ use super::sessions::{self, Sessions};
 use super::settings::{Design, Model, Settings};
 use super::{ObjectFact, SharedObjects};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_families::store::sessions::{Action, Op, Reply};
 use splitbrain_families::store::{self, Element};
@@ -129,9 +130,9 @@ impl Oracle<SharedObjects> for ObjectOracle {
         counted
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         match self.copies.lagging(survivors).next() {
-            Some((node, key, _)) => Err(format!("{node} lacks updates of {key}")),
+            Some((node, key, _)) => Err(phrase!("{node} lacks updates of {key}")),
             None => Ok(()),
         }
     }
@@ -339,7 +340,11 @@ impl ObjectOracle {
                 _ => continue,
             };
             results.require(NOTHING_OVERDUE, !must_serve, || {
-                format!("{node} has the writes that {request} (`{}`) waits for, but has not answered", asked.op)
+                evidence!(
+                    "needless-wait",
+                    "{node} has the writes that {request} (`{}`) waits for, but has not answered",
+                    asked.op
+                )
             });
         }
     }
@@ -373,6 +378,9 @@ fn check_kind(answer: &Answer, results: &mut CheckResults) {
         }
     };
     if !fits {
-        results.check(check, Err(format!("{}, which is the result of another kind of operation", answer.describe())));
+        results.check(
+            check,
+            Err(evidence!("other-kind", "{}, which is the result of another kind of operation", answer.describe())),
+        );
     }
 }

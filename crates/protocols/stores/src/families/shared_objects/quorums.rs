@@ -9,6 +9,7 @@ use super::checks::{ACKNOWLEDGED_IS_STORED, EXECUTED_ONCE, READS_MATCH_STATE, TA
 use super::requests::{Answer, Requests};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::{Element, Key};
 use std::collections::BTreeMap;
@@ -81,13 +82,17 @@ impl Quorums {
         let register = self.registers.entry(key).or_default();
         let before = register.held.insert(node, Some(tag)).flatten();
         results.require(TAGS_INCREASE, self.is_damaged || Some(tag) > before, || {
-            format!("{node} replaced {} of {key} with {}", text(before), text(Some(tag)))
+            evidence!("lower-tag", "{node} replaced {} of {key} with {}", text(before), text(Some(tag)))
         });
 
         // Later copies of a write must equal the first one.
         if let Some(first) = register.values.insert(Some(tag), value) {
             return results.require(EXECUTED_ONCE, first == value, || {
-                format!("{node} has {value} under {} of {key}, which belongs to {first}", text(Some(tag)))
+                evidence!(
+                    "tag-reused",
+                    "{node} has {value} under {} of {key}, which belongs to {first}",
+                    text(Some(tag))
+                )
             });
         }
 
@@ -95,7 +100,12 @@ impl Quorums {
         let Some(operation) = self.operations.get_mut(&request) else { return };
         operation.own = Some(tag);
         results.require(TAGS_INCREASE, self.is_damaged || operation.own > operation.floor, || {
-            format!("{request} has {}, but a majority had {} when it began", text(Some(tag)), text(operation.floor))
+            evidence!(
+                "low-tag",
+                "{request} has {}, but a majority had {} when it began",
+                text(Some(tag)),
+                text(operation.floor)
+            )
         });
     }
 
@@ -117,14 +127,18 @@ impl Quorums {
                 self.was_stable(key, answer.reply.values(), floor, stable),
                 || {
                     let range = format!("{} when the read began, and has {} now", text(floor), text(stable));
-                    format!("{}, but that value lies outside of what a majority had: {range}", answer.describe())
+                    evidence!(
+                        "wrong-reply",
+                        "{}, but that value lies outside of what a majority had: {range}",
+                        answer.describe()
+                    )
                 },
             );
         }
 
         // No disk stores a write if a concurrent one with a higher tag has arrived first.
         results.require(ACKNOWLEDGED_IS_STORED, stable > floor && stable >= own, || {
-            format!("{}, but a majority has only {}", answer.describe(), text(stable))
+            evidence!("wrong-reply", "{}, but a majority has only {}", answer.describe(), text(stable))
         });
     }
 

@@ -3,6 +3,7 @@
 use super::checks::{EXECUTED_ONCE, TRUE_REFUSALS, VALIDITY};
 use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::{Action, Op, Reply};
 use splitbrain_families::store::{Element, Key};
@@ -31,7 +32,7 @@ impl Request {
         }
         results.require(TRUE_REFUSALS, self.refusals == 0 || self.refusals + runs <= self.arrivals, || {
             let fate = if self.executions > 0 || self.is_done { "has run" } else { "was forwarded and can still run" };
-            format!("{request} (`{}`) was refused, but the same attempt {fate}", self.op.action)
+            evidence!("wrong-refusal", "{request} (`{}`) was refused, but the same attempt {fate}", self.op.action)
         });
     }
 }
@@ -65,7 +66,7 @@ impl Requests {
     ) {
         for value in values {
             results.require(VALIDITY, self.written.contains(&(key, *value)), || {
-                format!("{}, but nobody wrote it to {key}", found(*value))
+                evidence!("unwritten-value", "{}, but nobody wrote it to {key}", found(*value))
             });
         }
     }
@@ -91,13 +92,16 @@ impl Requests {
     /// Checks an update that a node has made for a request. Returns the operation, unless no client has requested it.
     pub fn executed(&mut self, node: NodeId, request: RequestId, results: &mut CheckResults) -> Option<&Op> {
         let Some(known) = self.all.get_mut(&request).filter(|known| !known.op.action.reads_only()) else {
-            results.check(EXECUTED_ONCE, Err(format!("{node} made an update for {request}, which asked for none")));
+            results.check(
+                EXECUTED_ONCE,
+                Err(evidence!("unrequested-update", "{node} made an update for {request}, which asked for none")),
+            );
             return None;
         };
 
         known.executions += 1;
         results.require(EXECUTED_ONCE, known.executions <= known.arrivals, || {
-            format!("{node} executed {request} (`{}`) again", known.op.action)
+            evidence!("executed-twice", "{node} executed {request} (`{}`) again", known.op.action)
         });
         known.check_refusals(request, results);
         Some(&known.op)
@@ -114,7 +118,7 @@ impl Requests {
     ) -> Option<&Op> {
         let op = self.executed(node, request, results)?;
         results.require(EXECUTED_ONCE, op.action.key() == Some(key) && op.action.element() == Some(value), || {
-            format!("{node} wrote {value} to {key} for {request}, which is `{}`", op.action)
+            evidence!("other-write", "{node} wrote {value} to {key} for {request}, which is `{}`", op.action)
         });
         Some(op)
     }
@@ -123,7 +127,10 @@ impl Requests {
     pub fn logged(&mut self, node: NodeId, request: RequestId, action: Action, results: &mut CheckResults) {
         let is_requested = self.get(request).is_some_and(|known| known.op.action == action);
         results.require(EXECUTED_ONCE, is_requested, || {
-            format!("the log of {node} has `{action}` for {request}, which no client has requested")
+            evidence!(
+                "unrequested-entry",
+                "the log of {node} has `{action}` for {request}, which no client has requested"
+            )
         });
         self.count(request, |known| known.executions = 1, results);
     }
@@ -143,7 +150,7 @@ impl Answer<'_> {
     }
 
     /// Returns the start of a sentence of evidence.
-    pub fn describe(&self) -> String {
-        format!("{} answered {} (`{}`) with `{}`", self.node, self.request, self.asked.op, self.reply)
+    pub fn describe(&self) -> Evidence {
+        phrase!("{} answered {} (`{}`) with `{}`", self.node, self.request, self.asked.op, self.reply)
     }
 }

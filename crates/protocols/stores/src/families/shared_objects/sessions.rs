@@ -9,6 +9,7 @@ use super::requests::{Answer, Requests};
 use super::settings::{Design, Guarantee, Model};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::evidence;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::{Op, Reply, Token};
 use splitbrain_families::store::{Element, Key};
@@ -135,7 +136,11 @@ impl Sessions {
     fn made(&mut self, node: NodeId, write: Write, op: &Op, results: &mut CheckResults) {
         // Otherwise the write could lose against one that its client has seen.
         results.require(SESSION_TOKENS, write.time > op.token.time, || {
-            format!("{node} gave `{op}` the time {}, which is not later than the time in its token", write.time)
+            evidence!(
+                "early-time",
+                "{node} gave `{op}` the time {}, which is not later than the time in its token",
+                write.time
+            )
         });
 
         let dependencies = self.dependencies(op);
@@ -147,23 +152,33 @@ impl Sessions {
         let Write { dot, key, value, .. } = write;
         let original = self.writes.get(&dot).filter(|(original, _)| *original == write);
         results.require(EXECUTED_ONCE, original.is_some(), || {
-            format!("{node} wrote {value} to {key} as {dot}, but {} has made no such write", dot.node)
+            evidence!(
+                "unknown-write",
+                "{node} wrote {value} to {key} as {dot}, but {} has made no such write",
+                dot.node
+            )
         });
         let Some((_, dependencies)) = original else { return };
 
         let applied = &self.replicas.entry(node).or_default().applied;
         results.require(DEPENDENCIES_FIRST, applied.next(dot.node) == dot, || {
-            format!("{node} applied {dot} out of order, after the writes {applied}")
+            evidence!("out-of-order", "{node} applied {dot} out of order, after the writes {applied}")
         });
         results.require(DEPENDENCIES_FIRST, applied.includes(dependencies), || {
-            format!("{node} applied {dot}, which depends on {dependencies}, after only {applied}")
+            evidence!(
+                "missing-dependency",
+                "{node} applied {dot}, which depends on {dependencies}, after only {applied}"
+            )
         });
     }
 
     /// Checks that a node makes a client wait for a reason.
     pub fn behind(&self, node: NodeId, request: RequestId, op: &Op, results: &mut CheckResults) {
         results.require(DEPENDENCIES_FIRST, !self.must_serve(node, op), || {
-            format!("{node} makes {request} (`{op}`) wait, although it has all writes that the model requires")
+            evidence!(
+                "needless-wait",
+                "{node} makes {request} (`{op}`) wait, although it has all writes that the model requires"
+            )
         });
     }
 
@@ -175,17 +190,24 @@ impl Sessions {
 
         let Answer { node, request, asked, .. } = *answer;
         results.require(DEPENDENCIES_FIRST, self.can_serve(node, &asked.op), || {
-            format!("{} before it had the writes {}", answer.describe(), self.dependencies(&asked.op))
+            evidence!(
+                "answered-early",
+                "{} before it had the writes {}",
+                answer.describe(),
+                self.dependencies(&asked.op)
+            )
         });
 
         let is_away = asked.op.token.home.is_some_and(|home| home != node && home.index() < nodes as usize);
-        results.require(SESSION_TOKENS, !is_away, || format!("{}, but is not the client's home", answer.describe()));
+        results.require(SESSION_TOKENS, !is_away, || {
+            evidence!("wrong-reply", "{}, but is not the client's home", answer.describe())
+        });
 
         let touched = if answer.action().reads_only() { copies.shown(answer, key) } else { copies.made(node, request) };
         let least = self.least_token(node, &asked.op, touched);
         let covers = token.read.includes(&least.read) && token.wrote.includes(&least.wrote) && token.time >= least.time;
         results.require(SESSION_TOKENS, covers && token.home == least.home, || {
-            format!("{}, but the token must cover{least}", answer.describe())
+            evidence!("wrong-reply", "{}, but the token must cover{least}", answer.describe())
         });
     }
 

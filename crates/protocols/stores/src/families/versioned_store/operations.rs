@@ -8,6 +8,7 @@ use super::oracle::VersionOracle;
 use super::rules::Rules;
 use super::versions::Versions;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::Reply;
@@ -68,7 +69,8 @@ impl Operation {
 
     fn check_nothing_owed(&self, node: NodeId, request: RequestId, results: &mut CheckResults) {
         if let Some(replica) = self.owed.first() {
-            let evidence = format!("{node} asked no substitute for the silent {replica} in {request}");
+            let evidence =
+                evidence!("no-substitute", "{node} asked no substitute for the silent {replica} in {request}");
             results.check(Check::SubstitutesAsked as usize, Err(evidence));
         }
     }
@@ -84,36 +86,36 @@ impl Operation {
     }
 
     /// Checks that the result of a read merges the answers.
-    fn check_read(&self, reply: &Reply, known: &Versions, has_siblings: bool) -> Result<(), String> {
+    fn check_read(&self, reply: &Reply, known: &Versions, has_siblings: bool) -> Result<(), Evidence> {
         let Reply::One(_, token) = reply else { return Ok(()) };
         let values = reply.values();
 
         if self.heard.iter().all(|node| self.answer(*node).is_some()) {
             for value in values {
                 let is_read = self.versions().any(|version| version.value == Some(*value));
-                ensure(is_read, || format!("none of {:?} had {value}", self.heard))?;
+                ensure(is_read, || phrase!("none of {:?} had {value}", self.heard))?;
             }
         }
 
         if !has_siblings {
             let returned = token.read.dots().find_map(|dot| known.issued.get(&dot));
             let expected = Vec::from_iter(returned.and_then(|version| version.value));
-            ensure(values == expected, || format!("its context {} stands for {expected:?}", token.read))?;
+            ensure(values == expected, || phrase!("its context {} stands for {expected:?}", token.read))?;
 
             let later = self.versions().max().filter(|latest| Some(*latest) > returned);
-            return later.map_or(Ok(()), |latest| Err(format!("it has read {latest}")));
+            return later.map_or(Ok(()), |latest| Err(phrase!("it has read {latest}")));
         }
 
         let may_omit = known.replaced_by(token.read.dots());
         let must_omit = known.replaced_by(self.versions().map(|version| version.dot));
         for version in self.versions() {
-            ensure(token.read.contains(version.dot), || format!("its context lacks {version}, which it has read"))?;
+            ensure(token.read.contains(version.dot), || phrase!("its context lacks {version}, which it has read"))?;
 
             let Some(value) = version.value else { continue };
             if values.contains(&value) {
-                ensure(!must_omit.contains(version.dot), || format!("it has read a write that replaces {version}"))?;
+                ensure(!must_omit.contains(version.dot), || phrase!("it has read a write that replaces {version}"))?;
             } else {
-                ensure(may_omit.contains(version.dot), || format!("it has read {version}"))?;
+                ensure(may_omit.contains(version.dot), || phrase!("it has read {version}"))?;
             }
         }
         Ok(())
@@ -206,7 +208,7 @@ impl VersionOracle {
         open.heard.insert(from);
 
         results.require(Check::SubstitutesAsked as usize, !coordinator.suspects.contains(&from), || {
-            format!("{node} still suspects {from}, although it has its answer for {request}")
+            evidence!("still-suspected", "{node} still suspects {from}, although it has its answer for {request}")
         });
         if asked.is_repeated {
             // The earlier attempt may have produced this answer.
@@ -221,14 +223,20 @@ impl VersionOracle {
         };
         results.require(Check::QuorumHeard as usize, is_true, || {
             let verb = if open.is_read { "read" } else { "stored" };
-            format!("{node} counts an answer of {from} for {request}, but {from} has not {verb} {key}")
+            evidence!(
+                "false-answer",
+                "{node} counts an answer of {from} for {request}, but {from} has not {verb} {key}"
+            )
         });
 
         // Messages to the node itself keep their order, so its earlier repairs have arrived.
         if from == node {
             for (_, key, version) in coordinator.own_repairs.extract_if(.., |(begun, ..)| *begun < open.number) {
                 results.require(Check::ReadRepair as usize, self.keys[&key].has_reached(&version, node), || {
-                    format!("{node} repaired its own copy of {key}, but has not stored {version}")
+                    evidence!(
+                        "repair-not-stored",
+                        "{node} repaired its own copy of {key}, but has not stored {version}"
+                    )
                 });
             }
         }
@@ -244,7 +252,11 @@ impl VersionOracle {
             (time, self.requests[&request].arrived, self.rules.timed_steps())
         {
             results.require(Check::TimersOnTime as usize, time.now >= arrived + steps.timeout, || {
-                format!("{node} gave up waiting for {request} after {}", (time.now - arrived).rounded())
+                evidence!(
+                    "early-timeout",
+                    "{node} gave up waiting for {request} after {}",
+                    (time.now - arrived).rounded()
+                )
             });
         }
 
@@ -270,10 +282,14 @@ impl VersionOracle {
         let Some(open) = self.coordinators[node.index()].open.get_mut(&request) else { return };
         let next = open.unasked.first();
         results.require(Check::SubstitutesAsked as usize, open.owed.contains(&replica), || {
-            format!("{node} asked {substitute} instead of {replica} for {request}, which needs no substitute now")
+            evidence!(
+                "needless-substitute",
+                "{node} asked {substitute} instead of {replica} for {request}, which needs no substitute now"
+            )
         });
         results.require(Check::SubstitutesAsked as usize, next == Some(&substitute), || {
-            format!(
+            evidence!(
+                "wrong-substitute",
                 "{node} asked {substitute} for {request}, but its preference list continues with {:?}",
                 open.unasked
             )
@@ -295,30 +311,34 @@ impl VersionOracle {
         let Some(open) = self.coordinators[node.index()].open.get_mut(&request) else {
             let is_done = matches!(outcome, Outcome::Done(_));
             return results.require(Check::QuorumHeard as usize, !is_done, || {
-                format!("{node} completed {request} without asking the replicas")
+                evidence!("replicas-not-asked", "{node} completed {request} without asking the replicas")
             });
         };
 
         let (count, needed) = open.quorum(&self.rules);
         let verdict = match outcome {
-            _ if open.has_replied => Err(format!("{node} answered {request} again")),
+            _ if open.has_replied => Err(evidence!("answered-twice", "{node} answered {request} again")),
             Outcome::Done(_) if count != needed => {
-                Err(format!("{node} completed {request} after {count} answers, expected {needed}"))
+                Err(evidence!("too-few-answers", "{node} completed {request} after {count} answers, expected {needed}"))
             }
             Outcome::Done(reply) if open.is_read => {
                 let merges = open.check_read(reply, &self.keys[&asked.key], self.rules.has_siblings());
-                merges.map_err(|why| format!("{node} returned {:?} for {request}, but {why}", reply.values()))
+                merges.map_err(|why| {
+                    evidence!("wrong-read", "{node} returned {:?} for {request}, but {why}", reply.values())
+                })
             }
             Outcome::Done(reply) => match asked.versions.get(&node).filter(|own| !contains(reply, own)) {
                 // The client's next write would not replace this one.
-                Some(own) => Err(format!("{node} wrote {own} for {request}, but returned {reply}")),
+                Some(own) => Err(evidence!("other-version", "{node} wrote {own} for {request}, but returned {reply}")),
                 None => Ok(()),
             },
-            _ if count >= needed => Err(format!("{node} gave up {request}, although {:?} had answered", open.heard)),
-            Outcome::Unknown => Ok(()),
-            Outcome::Refused(_) | Outcome::Redirect(_) => {
-                ensure(open.is_read, || format!("{node} refused {request}, although replicas may have stored it"))
+            _ if count >= needed => {
+                Err(evidence!("gave-up", "{node} gave up {request}, although {:?} had answered", open.heard))
             }
+            Outcome::Unknown => Ok(()),
+            Outcome::Refused(_) | Outcome::Redirect(_) => ensure(open.is_read, || {
+                evidence!("wrong-refusal", "{node} refused {request}, although replicas may have stored it")
+            }),
         };
         results.check(Check::QuorumHeard as usize, verdict);
         open.has_replied = true;
@@ -331,7 +351,7 @@ impl VersionOracle {
 
         let is_on = self.rules.steps.is_some_and(|steps| steps.read_repair);
         results.require(Check::ReadRepair as usize, is_on && open.is_read, || {
-            format!("{node} repaired {target} in {request}, which is not a read with read repair")
+            evidence!("needless-repair", "{node} repaired {target} in {request}, which is not a read with read repair")
         });
 
         if target == node
@@ -348,7 +368,7 @@ impl VersionOracle {
         // An operation that ends early leaves silent replicas without hints and repairs.
         let silent = open.silent();
         results.require(Check::SubstitutesAsked as usize, silent.is_empty() || open.is_exhausted, || {
-            format!("{node} ended {request} without waiting for {silent:?}")
+            evidence!("ended-early", "{node} ended {request} without waiting for {silent:?}")
         });
 
         if !open.is_read || self.rules.steps.is_none_or(|steps| !steps.read_repair) {
@@ -357,7 +377,10 @@ impl VersionOracle {
         for replica in &open.replicas {
             if let Some(version) = open.lacked_by(*replica, &self.keys[&open.key], self.rules.has_siblings()) {
                 results.require(Check::ReadRepair as usize, open.repaired.contains(replica), || {
-                    format!("{node} read {version} in {request}, but did not repair {replica}, which lacked it")
+                    evidence!(
+                        "no-repair",
+                        "{node} read {version} in {request}, but did not repair {replica}, which lacked it"
+                    )
                 });
             }
         }

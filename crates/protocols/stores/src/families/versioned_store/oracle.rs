@@ -9,6 +9,7 @@ use super::transactions::Ballots;
 use super::versions::{Acknowledged, Versions};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Op, Reply};
@@ -231,7 +232,7 @@ impl Oracle<VersionedStore> for VersionOracle {
         ]
     }
 
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.rings.check_complete(survivors)?;
         for (key, known) in &self.keys {
             self.check_converged(*key, known, survivors)?;

@@ -5,6 +5,7 @@ use super::facts::Version;
 use super::oracle::VersionOracle;
 use super::versions::Versions;
 use splitbrain_core::node::{Digest, Nanos, NodeId};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::Key;
 
@@ -20,14 +21,20 @@ impl VersionOracle {
                 let is_deleted = version.value.is_some() && version <= tombstone;
                 self.counts.resurrected += u64::from(is_deleted);
                 results.require(Check::NoResurrection as usize, !is_deleted, || {
-                    format!("{node} stored {version} for {key} after it had removed the later {tombstone}")
+                    evidence!(
+                        "resurrected",
+                        "{node} stored {version} for {key} after it had removed the later {tombstone}"
+                    )
                 });
             }
         }
 
         if self.rules.steps.is_some() {
             results.require(Check::OnePreferenceList as usize, self.rings.owns(node, node, known), || {
-                format!("{node} stored a copy of {key}, although its ring gives this key to other nodes")
+                evidence!(
+                    "not-a-replica",
+                    "{node} stored a copy of {key}, although its ring gives this key to other nodes"
+                )
             });
         }
         known.held_by(node, versions);
@@ -39,7 +46,10 @@ impl VersionOracle {
         let known = &self.keys[&key];
         for version in new.iter().filter(|version| !old.contains(version)) {
             results.require(Check::UniqueVersions as usize, known.issued.get(&version.dot) == Some(version), || {
-                format!("{node} stored {version} for {key}, but no client's write has this version")
+                evidence!(
+                    "unwritten-version",
+                    "{node} stored {version} for {key}, but no client's write has this version"
+                )
             });
         }
 
@@ -48,14 +58,22 @@ impl VersionOracle {
             let is_replaced =
                 if has_siblings { !known.live.contains_key(dropped) } else { new.first() > Some(dropped) };
             results.require(Check::NoLostUpdate as usize, is_replaced, || {
-                format!("{node} dropped {dropped} from {key} and kept {new:?}, but no write has replaced it")
+                evidence!(
+                    "version-dropped",
+                    "{node} dropped {dropped} from {key} and kept {new:?}, but no write has replaced it"
+                )
             });
         }
 
         if self.rules.steps.is_some() && new.len() > 1 {
             let replaced = known.replaced_by(new.iter().map(|version| version.dot));
             let outdated = new.iter().find(|version| !has_siblings || replaced.contains(version.dot));
-            let evidence = |version| format!("{node} keeps {version} among {new:?} for {key}, although it is replaced");
+            let evidence = |version: &Version| {
+                evidence!(
+                    "replaced-version-kept",
+                    "{node} keeps {version} among {new:?} for {key}, although it is replaced"
+                )
+            };
             results.check(Check::NoFalseSiblings as usize, outdated.map(evidence).map_or(Ok(()), Err));
         }
     }
@@ -70,7 +88,7 @@ impl VersionOracle {
     ) {
         let old = self.key(key).hints.insert((node, target), versions.to_vec()).unwrap_or_default();
         results.require(Check::OnePreferenceList as usize, self.rings.owns(target, node, &self.keys[&key]), || {
-            format!("{node} keeps a hint for {target}, which is not a replica of {key}")
+            evidence!("wrong-hint", "{node} keeps a hint for {target}, which is not a replica of {key}")
         });
 
         if self.rules.steps.is_some() {
@@ -94,7 +112,10 @@ impl VersionOracle {
             let is_kept = |replica: &NodeId| known.hint(node, *replica).contains(version);
             let is_safe = has_arrived(&target) || targets.iter().all(|other| has_arrived(other) || is_kept(other));
             results.require(Check::HintDelivered as usize, is_safe, || {
-                format!("{node} deleted its hint with {version} for {key} before {target} had stored it")
+                evidence!(
+                    "hint-deleted-early",
+                    "{node} deleted its hint with {version} for {key} before {target} had stored it"
+                )
             });
         }
     }
@@ -103,7 +124,7 @@ impl VersionOracle {
         self.swept.insert(node, clock);
         if let Some(time) = results.time().filter(|time| time.clocks_are_true) {
             results.require(Check::TrueTimestamps as usize, clock <= time.now, || {
-                format!("{node} read {} on its clock at {}", clock.rounded(), time.now.rounded())
+                evidence!("false-clock", "{node} read {} on its clock at {}", clock.rounded(), time.now.rounded())
             });
         }
     }
@@ -117,11 +138,11 @@ impl VersionOracle {
     pub(super) fn purged(&mut self, node: NodeId, key: Key, results: &mut CheckResults) {
         for version in self.key(key).copies.remove(&node).unwrap_or_default() {
             results.require(Check::NoLostUpdate as usize, version.value.is_none(), || {
-                format!("{node} removed {version} from {key} as if it were a tombstone")
+                evidence!("not-a-tombstone", "{node} removed {version} from {key} as if it were a tombstone")
             });
             if self.rules.steps.is_some() && version.value.is_none() {
                 results.require(Check::TombstonesExpire as usize, self.has_expired(&version, node), || {
-                    format!("{node} removed {version} from {key} before its grace period was over")
+                    evidence!("purged-early", "{node} removed {version} from {key} before its grace period was over")
                 });
             }
 
@@ -136,13 +157,13 @@ impl VersionOracle {
             return;
         }
         results.require(Check::TombstonesExpire as usize, self.swept.contains_key(&node), || {
-            format!("{node} compares its keys, but has never searched them for old tombstones")
+            evidence!("never-swept", "{node} compares its keys, but has never searched them for old tombstones")
         });
 
         for (key, known) in &self.keys {
             let Some(version) = known.copy(node).first() else { continue };
             results.require(Check::TombstonesExpire as usize, !self.has_expired(version, node), || {
-                format!("{node} keeps {version} for {key} after its grace period")
+                evidence!("purged-late", "{node} keeps {version} for {key} after its grace period")
             });
         }
     }
@@ -160,15 +181,18 @@ impl VersionOracle {
         let known_data = *self.data_of_root.entry(root).or_insert(data);
         let known_root = *self.root_of_data.entry(data).or_insert(root);
         results.require(Check::TreeMatchesData as usize, known_data == data && known_root == root, || {
-            format!("the Merkle tree that {node} shows to {peer} does not match the versions on its disk")
+            evidence!(
+                "wrong-tree",
+                "the Merkle tree that {node} shows to {peer} does not match the versions on its disk"
+            )
         });
     }
 
     /// Checks that the hints of a key are delivered, and that its surviving replicas have the same versions.
-    pub(super) fn check_converged(&self, key: Key, known: &Versions, survivors: &[bool]) -> Result<(), String> {
+    pub(super) fn check_converged(&self, key: Key, known: &Versions, survivors: &[bool]) -> Result<(), Evidence> {
         for (holder, target) in known.hints.keys() {
             if survivors[holder.index()] && survivors[target.index()] {
-                return Err(format!("{holder} still has a hint about {key} for {target}"));
+                return Err(phrase!("{holder} still has a hint about {key} for {target}"));
             }
         }
 
@@ -184,7 +208,7 @@ impl VersionOracle {
                 let is_purged = version.value.is_none() && known.purged.values().any(|purged| purged >= version);
                 let is_too_old = known.copy(node).is_empty() && self.has_expired(version, node);
                 if !is_purged && !is_too_old {
-                    return Err(format!("the replicas of {key} have not converged: {node} lacks {version}"));
+                    return Err(phrase!("the replicas of {key} have not converged: {node} lacks {version}"));
                 }
             }
         }

@@ -4,6 +4,7 @@ use super::checks::Check;
 use super::facts::Version;
 use super::oracle::VersionOracle;
 use splitbrain_core::node::{NodeId, RequestId, SortedSet};
+use splitbrain_core::spec::evidence::{evidence, phrase};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::Reply;
@@ -19,7 +20,8 @@ impl VersionOracle {
         results: &mut CheckResults,
     ) {
         let Some(asked) = self.requests.get_mut(&request) else {
-            let evidence = format!("{node} created {version} for {request}, which no client has requested");
+            let evidence =
+                evidence!("unrequested", "{node} created {version} for {request}, which no client has requested");
             return results.check(Check::UniqueVersions as usize, Err(evidence));
         };
         asked.versions.insert(node, version);
@@ -57,7 +59,11 @@ impl VersionOracle {
         let is_right =
             expected.clone().eq(chosen.iter().copied()) && chosen.iter().collect::<SortedSet<_>>().len() >= copies;
         results.require(Check::OnePreferenceList as usize, is_right, || {
-            format!("{node} looks for {key} on {chosen:?}, expected {copies} nodes: {:?}", Vec::from_iter(expected))
+            evidence!(
+                "wrong-replicas",
+                "{node} looks for {key} on {chosen:?}, expected {copies} nodes: {:?}",
+                Vec::from_iter(expected)
+            )
         });
     }
 
@@ -66,20 +72,26 @@ impl VersionOracle {
         let key = asked.key;
 
         let later = self.keys[&key].issued.range(version.dot..=Dot { counter: u64::MAX, ..version.dot }).next();
-        let reused =
-            later.map_or(Ok(()), |(_, other)| Err(format!("{node} created {version} for {key} after {other}")));
+        let reused = later.map_or(Ok(()), |(_, other)| {
+            Err(evidence!("second-version", "{node} created {version} for {key} after {other}"))
+        });
         results.check(Check::UniqueVersions as usize, reused);
 
         let is_requested = version.value == asked.op.action.element() && !asked.op.action.reads_only();
         results.require(Check::UniqueVersions as usize, is_requested, || {
-            format!("{node} created {version} for `{}`", asked.op)
+            evidence!("other-operation", "{node} created {version} for `{}`", asked.op)
         });
 
         // The fact follows a sync, so the timestamp lies between the request and now.
         let time = results.time().filter(|time| time.clocks_are_true && self.rules.timed_steps().is_some());
         if let (Some(time), Some(arrived)) = (time, asked.arrived) {
             results.require(Check::TrueTimestamps as usize, (arrived..=time.now).contains(&version.time), || {
-                format!("{node} created {version} between {} and {}", arrived.rounded(), time.now.rounded())
+                evidence!(
+                    "wrong-time",
+                    "{node} created {version} between {} and {}",
+                    arrived.rounded(),
+                    time.now.rounded()
+                )
             });
         }
     }
@@ -87,9 +99,10 @@ impl VersionOracle {
     pub(super) fn completed(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
         let Some(asked) = self.requests.get(&request) else { return };
         let values = reply.values();
-        let but = |why| format!("{node} returned {values:?} for {request} ({}), but {why}", asked.op.action);
+        let but =
+            |why| evidence!("wrong-reply", "{node} returned {values:?} for {request} ({}), but {why}", asked.op.action);
         let Reply::One(_, token) = reply else {
-            return results.check(Check::ExactContext as usize, Err(but("it has no context".to_owned())));
+            return results.check(Check::ExactContext as usize, Err(but(phrase!("it has no context"))));
         };
 
         let has_siblings = self.rules.has_siblings();
@@ -104,7 +117,7 @@ impl VersionOracle {
         }
 
         let Some(&version) = asked.versions.get(&node) else {
-            let evidence = but("it has created no version".to_owned());
+            let evidence = but(phrase!("it has created no version"));
             return results.check(Check::AcknowledgedIsDurable as usize, Err(evidence));
         };
 
@@ -113,7 +126,12 @@ impl VersionOracle {
             let counts = |holder: &&NodeId| self.rules.sloppy || self.rings.owns(**holder, node, known);
             let copies = holders.iter().filter(counts).count();
             results.require(Check::AcknowledgedIsDurable as usize, copies >= self.rules.writes, || {
-                format!("{node} acknowledged {request} with {copies} of {} copies of {}", self.rules.writes, asked.key)
+                evidence!(
+                    "too-few-copies",
+                    "{node} acknowledged {request} with {copies} of {} copies of {}",
+                    self.rules.writes,
+                    asked.key
+                )
             });
         }
 

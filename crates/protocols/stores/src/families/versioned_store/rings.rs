@@ -5,6 +5,7 @@ use super::oracle::VersionOracle;
 use super::rules::{Changes, Rules};
 use super::versions::Versions;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::Key;
 use splitbrain_placement::parts::placement::{Salt, hash_key};
@@ -105,22 +106,22 @@ impl Rings {
     }
 
     /// Checks a ring that no node has had before. `now` is the true time, if the clocks show it.
-    fn check_change(&self, epoch: usize, members: &SortedSet<NodeId>, now: Option<Nanos>) -> Result<(), String> {
+    fn check_change(&self, epoch: usize, members: &SortedSet<NodeId>, now: Option<Nanos>) -> Result<(), Evidence> {
         let changes = self.plan.map_or(0, |plan| plan.changes as usize);
-        ensure(epoch == self.latest() + 1, || format!("the latest ring is {}", self.latest()))?;
-        ensure(epoch <= changes, || format!("the configuration allows {changes} changes"))?;
+        ensure(epoch == self.latest() + 1, || phrase!("the latest ring is {}", self.latest()))?;
+        ensure(epoch <= changes, || phrase!("the configuration allows {changes} changes"))?;
 
         let old = &self.members[self.latest()];
         let moved = NodeId::all(self.epochs.len() as u32).filter(|node| old.contains(node) != members.contains(node));
-        ensure(moved.count() == 1, || format!("it must differ from {old:?} in exactly one node"))?;
-        ensure(members.len() >= self.copies, || format!("each key needs {} nodes", self.copies))?;
-        ensure(members.iter().all(|node| node.index() >= self.proxies), || "it contains a proxy".to_owned())?;
+        ensure(moved.count() == 1, || phrase!("it must differ from {old:?} in exactly one node"))?;
+        ensure(members.len() >= self.copies, || phrase!("each key needs {} nodes", self.copies))?;
+        ensure(members.iter().all(|node| node.index() >= self.proxies), || phrase!("it contains a proxy"))?;
 
         if let Some((giver, taker)) = self.unreleased.first().filter(|_| !self.is_damaged) {
-            return Err(format!("{giver} is still handing keys over to {taker}"));
+            return Err(phrase!("{giver} is still handing keys over to {taker}"));
         }
         let earliest = self.completed + self.plan.map_or(Nanos::ZERO, |plan| plan.pause);
-        ensure(now.is_none_or(|now| now >= earliest), || format!("the pause lasts until {}", earliest.rounded()))
+        ensure(now.is_none_or(|now| now >= earliest), || phrase!("the pause lasts until {}", earliest.rounded()))
     }
 
     /// Starts the hand-over to a new ring. A node that joins takes from all others, and one that leaves gives to all.
@@ -145,10 +146,10 @@ impl Rings {
         u64::from(plan.changes).saturating_sub(self.latest() as u64) + u64::from(!self.unreleased.is_empty())
     }
 
-    pub fn check_complete(&self, survivors: &[bool]) -> Result<(), String> {
+    pub fn check_complete(&self, survivors: &[bool]) -> Result<(), Evidence> {
         ensure(self.changes_left(survivors) == 0, || match self.unreleased.first() {
-            Some((giver, taker)) => format!("{giver} has not handed its keys over to {taker}"),
-            None => format!("the ring has changed only {} times", self.latest()),
+            Some((giver, taker)) => phrase!("{giver} has not handed its keys over to {taker}"),
+            None => phrase!("the ring has changed only {} times", self.latest()),
         })
     }
 }
@@ -160,8 +161,8 @@ impl VersionOracle {
         let own = rings.epochs[node.index()];
 
         let verdict = match rings.members.get(epoch as usize) {
-            Some(_) if epoch as usize <= own => Err(format!("it already had the ring {own}")),
-            Some(first) => ensure(*first == members, || format!("other nodes have {first:?}")),
+            Some(_) if epoch as usize <= own => Err(phrase!("it already had the ring {own}")),
+            Some(first) => ensure(*first == members, || phrase!("other nodes have {first:?}")),
             None => {
                 let now = results.true_time();
                 let verdict = rings.check_change(epoch as usize, &members, now);
@@ -169,7 +170,7 @@ impl VersionOracle {
                 verdict
             }
         };
-        let but = |why| format!("{node} adopted the ring {epoch} with {members:?}, but {why}");
+        let but = |why| evidence!("wrong-ring", "{node} adopted the ring {epoch} with {members:?}, but {why}");
         results.check(Check::RingChanges as usize, verdict.map_err(but));
         rings.switch(node, epoch);
 
@@ -186,7 +187,7 @@ impl VersionOracle {
 
         if node == taker && rings.epochs[viewer.index()] == rings.latest() {
             results.require(Check::RangeHandedOver as usize, !rings.untaken.contains(&(giver, taker)), || {
-                format!("{node} answered for {key} before {giver} had handed the key over")
+                evidence!("answered-early", "{node} answered for {key} before {giver} had handed the key over")
             });
         }
     }
@@ -199,13 +200,13 @@ impl VersionOracle {
 
         let has_switched = self.rings.epochs.get(giver.index()) == Some(&self.rings.latest());
         results.require(Check::RangeHandedOver as usize, has_switched, || {
-            format!("{taker} took over the keys of {giver}, which still accepts writes to them")
+            evidence!("giver-still-writes", "{taker} took over the keys of {giver}, which still accepts writes to them")
         });
 
         for (key, known) in self.keys.iter().filter(|(_, known)| self.rings.move_of(known) == Some((giver, taker))) {
             for version in known.copy(giver).iter().filter(|version| known.live.contains_key(*version)) {
                 results.require(Check::RangeHandedOver as usize, known.copy(taker).contains(version), || {
-                    format!("{taker} took over {key} from {giver} without {version}")
+                    evidence!("version-missing", "{taker} took over {key} from {giver} without {version}")
                 });
             }
         }
@@ -228,15 +229,19 @@ impl VersionOracle {
     }
 
     /// Checks that a giver drops exactly the keys that its taker has stored.
-    fn check_release(&self, giver: NodeId, taker: NodeId, keys: &[Key]) -> Result<(), String> {
+    fn check_release(&self, giver: NodeId, taker: NodeId, keys: &[Key]) -> Result<(), Evidence> {
         let is_taken = !self.rings.untaken.contains(&(giver, taker));
-        ensure(is_taken, || format!("{giver} dropped {keys:?} before {taker} had stored them"))?;
+        ensure(is_taken, || evidence!("dropped-early", "{giver} dropped {keys:?} before {taker} had stored them"))?;
 
         for (key, known) in self.keys.iter().filter(|(_, known)| !known.copy(giver).is_empty()) {
             if self.rings.move_of(known) == Some((giver, taker)) {
-                ensure(keys.contains(key), || format!("{giver} keeps {key}, which now belongs to {taker}"))?;
+                ensure(keys.contains(key), || {
+                    evidence!("key-kept", "{giver} keeps {key}, which now belongs to {taker}")
+                })?;
             } else {
-                ensure(!keys.contains(key), || format!("{giver} dropped {key}, which has not moved to {taker}"))?;
+                ensure(!keys.contains(key), || {
+                    evidence!("unmoved-key-dropped", "{giver} dropped {key}, which has not moved to {taker}")
+                })?;
             }
         }
         Ok(())

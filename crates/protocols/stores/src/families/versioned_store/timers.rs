@@ -8,6 +8,7 @@ use super::checks::Check;
 use super::facts::VersionFact;
 use super::rules::{Rules, Steps};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::Key;
 
@@ -17,7 +18,7 @@ pub(super) struct Timers {
     nodes: Vec<NodeTimers>,
     has_measured: bool,
     /// The evidence about the first late timer.
-    late: Option<String>,
+    late: Option<Evidence>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -87,7 +88,9 @@ impl Timers {
         self.has_measured = true;
         if exceeds(own.offers, steps.timeout, steps.anti_entropy) {
             let period = steps.anti_entropy;
-            self.late.get_or_insert_with(|| format!("{node} compared no Merkle trees for more than {period}"));
+            self.late.get_or_insert_with(|| {
+                evidence!("late-comparison", "{node} compared no Merkle trees for more than {period}")
+            });
         }
     }
 
@@ -101,17 +104,26 @@ impl Timers {
         if let Some(time) = results.time() {
             let is_early = exceeds(own.rounds.saturating_sub(own.crashes), period, time.now);
             results.require(Check::TimersOnTime as usize, !is_early, || {
-                format!("{node} compared Merkle trees {} times in {}, expected one per {period}", own.rounds, time.now)
+                evidence!(
+                    "frequent-comparisons",
+                    "{node} compared Merkle trees {} times in {}, expected one per {period}",
+                    own.rounds,
+                    time.now
+                )
             });
         }
 
         self.has_measured = true;
         if !own.hints.is_empty() && exceeds(own.rounds - own.hints_since, period, steps.timeout) {
-            self.late.get_or_insert_with(|| format!("{node} did not send its hints for more than {}", steps.timeout));
+            self.late.get_or_insert_with(|| {
+                evidence!("late-hints", "{node} did not send its hints for more than {}", steps.timeout)
+            });
         }
         for (request, since) in &own.requests {
             if exceeds(own.rounds - since, period, longest) {
-                self.late.get_or_insert_with(|| format!("{node} waited more than {longest} for answers to {request}"));
+                self.late.get_or_insert_with(|| {
+                    evidence!("late-timeout", "{node} waited more than {longest} for answers to {request}")
+                });
             }
         }
     }

@@ -8,6 +8,7 @@ use super::facts::Ballot;
 use super::oracle::VersionOracle;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::sessions::{Action, Reply};
 use splitbrain_families::store::{Element, Key, Model};
@@ -55,16 +56,16 @@ impl Ballots {
 
 impl Round {
     /// Checks that `base` is the latest accepted proposal among the promises of some majority.
-    fn check_base(&self, base: Option<Ballot>, majority: usize) -> Result<(), String> {
+    fn check_base(&self, base: Option<Ballot>, majority: usize) -> Result<(), Evidence> {
         let promisers: SortedSet<NodeId> = self.promises.iter().map(|(node, _)| *node).collect();
-        ensure(promisers.len() >= majority, || format!("only {promisers:?} had promised"))?;
+        ensure(promisers.len() >= majority, || phrase!("only {promisers:?} had promised"))?;
 
         let no_later = self.promises.iter().filter(|(_, accepted)| *accepted <= base);
         let quorum: SortedSet<NodeId> = no_later.map(|(node, _)| *node).collect();
         let is_reported = self.promises.iter().any(|(_, accepted)| *accepted == base);
         ensure(is_reported && quorum.len() >= majority, || {
             let base = base.map_or_else(|| "the empty state".to_owned(), |base| base.to_string());
-            format!("it builds on {base}, which is not the latest vote of any majority of {:?}", self.promises)
+            phrase!("it builds on {base}, which is not the latest vote of any majority of {:?}", self.promises)
         })
     }
 }
@@ -74,7 +75,7 @@ impl VersionOracle {
     pub(super) fn prepared(&mut self, node: NodeId, ballot: Ballot, results: &mut CheckResults) {
         let known = self.coordinators[node.index()].round;
         results.require(Check::BallotsIncrease as usize, ballot.round > known, || {
-            format!("{node} prepared {ballot}, although it knew of round {known}")
+            evidence!("old-round", "{node} prepared {ballot}, although it knew of round {known}")
         });
         self.learned_round(node, ballot);
     }
@@ -88,13 +89,13 @@ impl VersionOracle {
     fn check_acceptor(&mut self, node: NodeId, key: Key, ballot: Ballot, verb: &str, results: &mut CheckResults) {
         self.key(key);
         results.require(Check::OnePreferenceList as usize, self.rings.owns(node, node, &self.keys[&key]), || {
-            format!("{node} {verb} {ballot} for {key}, of which it is not a replica")
+            evidence!("not-a-replica", "{node} {verb} {ballot} for {key}, of which it is not a replica")
         });
 
         let acceptor = self.ballots.entry(key).or_default().acceptors.get(&node);
         if let Some(promised) = acceptor.and_then(|acceptor| acceptor.promised) {
             results.require(Check::PromisesKept as usize, ballot >= promised, || {
-                format!("{node} {verb} {ballot} for {key} after it had promised {promised}")
+                evidence!("broken-promise", "{node} {verb} {ballot} for {key} after it had promised {promised}")
             });
         }
     }
@@ -112,10 +113,10 @@ impl VersionOracle {
         base: Option<Ballot>,
         results: &mut CheckResults,
     ) {
-        let but = |why| format!("{node} proposed {ballot} for {key}, but {why}");
+        let but = |why| evidence!("wrong-proposal", "{node} proposed {ballot} for {key}, but {why}");
         let asked = self.requests.get_mut(&ballot.request).filter(|asked| asked.key == key);
         let Some((Action::Store(op), asked)) = asked.map(|asked| (asked.op.action, asked)) else {
-            return results.check(Check::SafeProposals as usize, Err(but("no client has requested it".to_owned())));
+            return results.check(Check::SafeProposals as usize, Err(but(phrase!("no client has requested it"))));
         };
         asked.ballots.insert(node, ballot);
 
@@ -127,7 +128,7 @@ impl VersionOracle {
         results.check(Check::SafeProposals as usize, round.check_base(base, self.rules.majority()).map_err(but));
 
         let is_only = round.state.as_ref().is_none_or(|earlier| *earlier == state);
-        results.require(Check::SafeProposals as usize, is_only, || but("this ballot has another proposal".to_owned()));
+        results.require(Check::SafeProposals as usize, is_only, || but(phrase!("this ballot has another proposal")));
         round.state = Some(state);
     }
 
@@ -144,8 +145,10 @@ impl VersionOracle {
         let ballots = self.ballots.entry(key).or_default();
         let expected = ballots.state(ballot).map(|state| state.value(key));
         results.require(Check::SafeProposals as usize, expected == Some(value), || match expected {
-            Some(expected) => format!("{node} accepted {value:?} for {key} in {ballot}, expected {expected:?}"),
-            None => format!("{node} accepted {value:?} for {key} in {ballot}, which has no proposal"),
+            Some(expected) => {
+                evidence!("wrong-vote", "{node} accepted {value:?} for {key} in {ballot}, expected {expected:?}")
+            }
+            None => evidence!("wrong-vote", "{node} accepted {value:?} for {key} in {ballot}, which has no proposal"),
         });
         ballots.accept(node, ballot);
     }
@@ -163,24 +166,24 @@ impl VersionOracle {
         let verdict = match (outcome, ballot) {
             (Outcome::Unknown, _) | (Outcome::Refused(_) | Outcome::Redirect(_), None) => return,
             (Outcome::Refused(_) | Outcome::Redirect(_), Some(ballot)) => {
-                ensure(asked.op.action.reads_only(), || format!("its proposal {ballot} may still be chosen"))
+                ensure(asked.op.action.reads_only(), || phrase!("its proposal {ballot} may still be chosen"))
             }
-            (Outcome::Done(_), None) => Err("it has proposed nothing".to_owned()),
+            (Outcome::Done(_), None) => Err(phrase!("it has proposed nothing")),
             (Outcome::Done(reply), Some(ballot)) => self.check_chosen(asked.key, *ballot, reply),
         };
-        let but = |why| format!("{node} answered {request} ({}), but {why}", asked.op.action);
+        let but = |why| evidence!("wrong-reply", "{node} answered {request} ({}), but {why}", asked.op.action);
         results.check(Check::AnswerIsChosen as usize, verdict.map_err(but));
     }
 
     /// Checks that a majority has accepted a proposal in its own ballot, and that the reply is its result.
-    fn check_chosen(&self, key: Key, ballot: Ballot, reply: &Reply) -> Result<(), String> {
+    fn check_chosen(&self, key: Key, ballot: Ballot, reply: &Reply) -> Result<(), Evidence> {
         let round = &self.ballots[&key].rounds[&ballot];
-        ensure(round.votes.len() >= self.rules.majority(), || format!("only {:?} had accepted {ballot}", round.votes))?;
+        ensure(round.votes.len() >= self.rules.majority(), || phrase!("only {:?} had accepted {ballot}", round.votes))?;
 
         let Some(expected) = round.state.as_ref().and_then(|state| state.answer(ballot.request)) else {
-            return Err(format!("{ballot} has not executed it"));
+            return Err(phrase!("{ballot} has not executed it"));
         };
         let is_same = matches!(reply, Reply::One(result, _) if result == expected);
-        ensure(is_same, || format!("with {reply}, and the result of {ballot} is {expected}"))
+        ensure(is_same, || phrase!("with {reply}, and the result of {ballot} is {expected}"))
     }
 }

@@ -3,6 +3,7 @@
 use super::Version;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_families::store::Element;
 use splitbrain_families::version_vector::{Dot, VersionVector};
 use std::collections::BTreeMap;
@@ -86,12 +87,17 @@ impl Versions {
     }
 
     /// Checks that a context and the values of the same reply fit together.
-    pub fn check_context(&self, values: &[Element], context: &VersionVector, has_siblings: bool) -> Result<(), String> {
+    pub fn check_context(
+        &self,
+        values: &[Element],
+        context: &VersionVector,
+        has_siblings: bool,
+    ) -> Result<(), Evidence> {
         let is_covered = |value: &&Element| {
             self.by_value.get(value).into_iter().flatten().any(|version| context.contains(version.dot))
         };
         if let Some(value) = values.iter().find(|value| !is_covered(value)) {
-            return Err(format!("its context {context} contains no write of {value}"));
+            return Err(phrase!("its context {context} contains no write of {value}"));
         }
         let is_hidden = |version: &&Version| {
             has_siblings && context.contains(version.dot) && version.value.is_some_and(|value| !values.contains(&value))
@@ -99,7 +105,7 @@ impl Versions {
         self.live
             .keys()
             .find(is_hidden)
-            .map_or(Ok(()), |hidden| Err(format!("its context {context} would also replace {hidden}")))
+            .map_or(Ok(()), |hidden| Err(phrase!("its context {context} would also replace {hidden}")))
     }
 
     /// Checks a read against the writes that were acknowledged before it.
@@ -109,12 +115,12 @@ impl Versions {
         values: &[Element],
         context: &VersionVector,
         has_siblings: bool,
-    ) -> Result<(), String> {
+    ) -> Result<(), Evidence> {
         let missed = if has_siblings {
             let is_replaced = |version: &Version| due.replaced.contains(version.dot);
             let mut returned = values.iter().filter_map(|value| self.by_value.get(value));
             if let Some([old, ..]) = returned.find(|versions| versions.iter().all(is_replaced)).map(Vec::as_slice) {
-                return Err(format!("an acknowledged write had replaced {old}"));
+                return Err(phrase!("an acknowledged write had replaced {old}"));
             }
             due.writes.dots().find(|dot| !context.contains(*dot)).and_then(|dot| self.issued.get(&dot))
         } else {
@@ -122,7 +128,7 @@ impl Versions {
             let removed = self.purged.values().max().filter(|_| values.is_empty());
             due.latest.as_ref().filter(|latest| returned.max(removed) < Some(latest))
         };
-        missed.map_or(Ok(()), |version| Err(format!("{version} was acknowledged before the read began")))
+        missed.map_or(Ok(()), |version| Err(phrase!("{version} was acknowledged before the read began")))
     }
 
     /// Iterates over the live versions that clients can rely on.

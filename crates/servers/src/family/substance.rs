@@ -10,7 +10,7 @@ use splitbrain_families::store;
 const FAILURES_MIN: u32 = 3;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Evidence {
+pub struct Substance {
     /// Whether the latest answer to any operation was a result.
     has_just_served: bool,
     /// For each kind of operation, the failures that have followed such an answer.
@@ -19,7 +19,7 @@ pub struct Evidence {
     has_written: bool,
 }
 
-impl Evidence {
+impl Substance {
     pub fn answered(&mut self, call: &Call, outcome: &Outcome<Reply>, needed: &mut Sometimes) {
         // Each test command has an assertion of its own.
         if matches!(call, Call::List | Call::Run { .. } | Call::Wait | Call::Finish) {
