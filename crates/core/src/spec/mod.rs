@@ -27,5 +27,6 @@ pub mod picture;
 #[doc(hidden)]
 pub mod salt;
 pub mod scoped;
+pub mod sheet;
 pub mod sometimes;
 pub mod story;

@@ -12,11 +12,11 @@ pub mod timeline;
 
 use crate::files::json::ENGINE;
 use crate::text::run::{Outages, program, quoted_path};
-use crate::text::sheet::{Sheet, capitalised, sentence};
 use crate::text::table::count;
 use numbers::Numbers;
 use serde_json::{Value, json};
 use splitbrain_core::spec::measure::Sample;
+use splitbrain_core::spec::sheet::{Sheet, capitalised, sentence};
 use splitbrain_experiment::{
     Bound, ChartKind, ControlFinding, Expectation, Experiment, Finding, Measured, Vacuity, bounds, caveats, drawn,
     findings, vacuities,

@@ -2,12 +2,12 @@
 
 use crate::explain::examined::Examined;
 use crate::text::run::{command as run_command, command_on, drawn};
-use crate::text::sheet::Sheet;
 use crate::text::table::{columns, count, number};
 use crate::text::vocabulary::{Vocabulary, listed};
 use crate::text::{properties, schedule};
 use serde_json::{Value, json};
 use splitbrain_core::node::SortedSet;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};

@@ -17,7 +17,6 @@ pub mod properties;
 pub mod requests;
 pub mod run;
 pub mod schedule;
-pub(crate) mod sheet;
 pub mod steps;
 pub mod sweep;
 pub mod table;

@@ -1,7 +1,6 @@
 //! Reports a sweep over many seeds as text.
 
 use crate::text::run::{command, command_on, command_with, fault_lines, fault_row};
-use crate::text::sheet::Sheet;
 use crate::text::table::{columns, count, number};
 use crate::text::told::in_a_row;
 use crate::text::twice;
@@ -9,6 +8,7 @@ use crate::text::vocabulary::{Vocabulary, check_in_words, listed};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_experiment::may_differ;
 use splitbrain_registry::Entry;

@@ -2,7 +2,6 @@
 
 use super::outages::Outages;
 use crate::explain::account::Account;
-use crate::text::sheet::{Sheet, capitalised, sentence};
 use crate::text::steps::RowNumbers;
 use crate::text::table::count;
 use crate::text::told::in_a_row;
@@ -11,6 +10,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
+use splitbrain_core::spec::sheet::{Sheet, capitalised, sentence};
 use splitbrain_engine::observe::requests::{Outcome, Request, Requests};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Expect, Finished, Verdict, VerdictKind};

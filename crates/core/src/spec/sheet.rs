@@ -1,15 +1,27 @@
 //! The form that all reports share: the verdict, one sentence, and labelled lines.
 
-use splitbrain_core::spec::escape::joined;
+use crate::spec::escape::{QUOTE, joined};
 use std::fmt::Display;
 
 /// A report. What does not change the answer is a detail, which only `--verbose` shows.
-pub(crate) struct Sheet {
+pub struct Sheet {
     lines: Vec<String>,
+    /// Whether it shows details.
     pub is_verbose: bool,
 }
 
 impl Sheet {
+    /// Returns a line with a label. An empty label continues the line above.
+    pub fn line(label: &str, text: impl Display) -> String {
+        format!("{label:<10} {text}")
+    }
+
+    /// Returns such a line for a block below a heading. Its text begins in the same column.
+    pub fn item(label: &str, text: impl Display) -> String {
+        format!("  {label:<8} {text}")
+    }
+
+    /// Creates an empty report.
     pub fn new(is_verbose: bool) -> Self {
         Sheet { lines: Vec::new(), is_verbose }
     }
@@ -24,9 +36,10 @@ impl Sheet {
     /// Adds lines, of which the first gets the label.
     pub fn add(&mut self, label: &str, lines: impl IntoIterator<Item = String>) {
         let labels = std::iter::once(label).chain(std::iter::repeat(""));
-        self.lines.extend(labels.zip(lines).map(|(label, line)| format!("{label:<10} {line}")));
+        self.lines.extend(labels.zip(lines).map(|(label, line)| Sheet::line(label, line)));
     }
 
+    /// Adds lines that only a verbose report has.
     pub fn detail(&mut self, label: &str, lines: impl IntoIterator<Item = String>) {
         if self.is_verbose {
             self.add(label, lines);
@@ -45,6 +58,7 @@ impl Sheet {
         }
     }
 
+    /// Returns the report, with its dangerous characters escaped.
     pub fn text(mut self) -> String {
         self.lines.pop_if(|line| line.is_empty());
         joined(self.lines)
@@ -52,12 +66,13 @@ impl Sheet {
 }
 
 /// Adds a full stop, unless the text ends with a quoted log.
-pub(crate) fn sentence(text: &str) -> String {
-    let is_open = !text.contains(splitbrain_core::spec::escape::QUOTE) && !text.ends_with(['.', ':', '?', '!']);
+pub fn sentence(text: &str) -> String {
+    let is_open = !text.contains(QUOTE) && !text.ends_with(['.', ':', '?', '!']);
     if is_open { format!("{text}.") } else { text.to_owned() }
 }
 
-pub(crate) fn capitalised(text: &str) -> String {
+/// Makes the first letter a capital.
+pub fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
