@@ -47,7 +47,7 @@ pub use filed::{Filed, Standing};
 pub use opening::EXPLORE;
 pub use rounds::Stop;
 pub use search::Search;
-pub use servers::{Aim, Focus, Nearby, Sighting, Totals};
+pub use servers::{Aim, Focus, Nearby, StoredPlace, Totals};
 pub use similar::{Similar, failure_of_check, plainer_failure, shorter_failure};
 
 /// When a hunt ends.

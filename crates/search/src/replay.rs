@@ -13,7 +13,7 @@ pub use hunt::Surroundings;
 pub use outdated::{FoundBy, NewFailure, Recovery};
 pub use rate::{Hypothesis, Rate};
 
-use crate::hunt::{FailureKind, Nearby, PlaceCount, Sighting};
+use crate::hunt::{FailureKind, Nearby, PlaceCount, StoredPlace};
 use crate::shrink::Reason;
 use migration::StoredControl;
 use rayon::prelude::*;
@@ -50,13 +50,13 @@ pub struct Control {
     pub shared: bool,
     /// For servers: the places that the stored run has reached.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub places: Vec<Sighting>,
+    pub places: Vec<StoredPlace>,
     /// For servers: the `workload` from which the stored run was drawn, or some of its keys.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub written: Option<Map<String, Value>>,
     /// For servers without `places`: a place of the failure that no failpoint of its scenario names.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub near: Option<Sighting>,
+    pub near: Option<StoredPlace>,
 }
 
 /// What the runs of a search have shown.

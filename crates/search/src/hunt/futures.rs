@@ -76,8 +76,8 @@ impl<'t> Futures<'t> {
             if fails(&smaller) { future = smaller } else { start += size }
         }
 
-        let luck = format!("new random numbers from {}", self.now.rounded());
-        future.words = some_of([luck].into_iter().chain(future.faults.iter().map(in_words)));
+        let numbers = format!("new random numbers from {}", self.now.rounded());
+        future.words = some_of([numbers].into_iter().chain(future.faults.iter().map(in_words)));
         future
     }
 

@@ -9,7 +9,8 @@
 //! | `cluster`, `faults`, `steps` | the times; the faults to try at a place; the episodes |
 //! | `corpus`, `earlier`, `near` | the places and their tries; those of earlier hunts; those around a stored failure |
 //! | `orders` | what each run is to do |
-//! | `list`, `turn`, `watch`, `nemesis` | the order of the pairs; one disturbance; what a run has done; all its turns |
+//! | `list`, `disturbance`, `watch`, `nemesis` | the order of the pairs; one disturbance; what a run has done; all its
+//! disturbances |
 //! | `execution`, `mutation`, `coverage` | one run; its faults as overrides; what is kept of its calls |
 //! | `names` | the places that differ only in a generated name |
 //! | `crash_states` | restarts of single nodes, as a filter |
@@ -20,6 +21,7 @@ mod cluster;
 mod corpus;
 mod coverage;
 mod crash_states;
+mod disturbance;
 mod earlier;
 mod execution;
 mod faults;
@@ -30,7 +32,6 @@ mod near;
 mod nemesis;
 mod orders;
 mod steps;
-mod turn;
 mod watch;
 
 use super::cause::{Cause, FailureKind, Severity, are_losses};
@@ -53,7 +54,7 @@ pub(super) use coverage::Coverage;
 pub(super) use earlier::CoveredByServers;
 pub use earlier::Totals;
 pub(super) use mutation::Mutation;
-pub use near::{Focus, Nearby, Sighting};
+pub use near::{Focus, Nearby, StoredPlace};
 pub(super) use orders::Order;
 
 /// The unit of all times that the hunt draws, so that commands and files stay readable.
@@ -196,7 +197,7 @@ impl<'a> Servers<'a> {
 }
 
 impl Strategy for Servers<'_> {
-    /// Tracks no features. Those of servers are faults, which the turns have anyway.
+    /// Tracks no features. Those of servers are faults, which the disturbances have anyway.
     fn begin(&self) -> Hunt<'static> {
         let ForServers { short, own, .. } = self.roles;
         let is_skipped = |plan: &usize| *plan != short && Some(*plan) != own && !self.plans.contains(plan);

@@ -69,7 +69,8 @@ struct Search<'a> {
 
 /// Walks until a run does not pass, or until so many steps are spent. Returns the result of the last walk.
 pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<RunResult> {
-    let (seed, draws) = (job.seed, Stream::new(job.seed, Purpose::Swarm, 0));
+    let seed = job.seed;
+    let draws = Stream::new(seed, Purpose::Swarm, 0);
     let candidate = &candidates[job.plan];
     let may_shorten = may_shorten(&candidate.swarm);
     let mut search = Search {
@@ -83,11 +84,14 @@ pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<
         watched: Vec::new(),
     };
 
-    let (mut spent, mut acted) = (0, Vec::new());
+    let warm_up = steps / 8;
+    let mut spent = 0;
+    let mut acted = Vec::new();
     let last = loop {
-        // Until some walks have run, every delivery looks rare.
-        let returns = spent > steps / 8 && search.draws.below(3) > 0;
-        let walk = returns.then(|| search.return_to_rare_place()).flatten().unwrap_or_else(|| search.begin_anew());
+        // At first every delivery looks rare. Later, two walks in three return to one.
+        let returns = spent > warm_up && search.draws.below(3) > 0;
+        let walk =
+            if returns && !search.places.is_empty() { search.return_to_rare_place() } else { search.begin_anew() };
 
         let options = RunOptions { detour: Some(walk.detour.clone()), ..RunOptions::default() };
         let finished = walk.cluster.run_with(walk.seed, options);
@@ -131,10 +135,11 @@ impl Search<'_> {
         self.latest.insert(walk).clone()
     }
 
-    fn return_to_rare_place(&mut self) -> Option<Rc<Walk>> {
+    fn return_to_rare_place(&mut self) -> Rc<Walk> {
+        assert!(!self.places.is_empty(), "no walk has reached a place");
         let weights = Vec::from_iter(self.places.values().map(|place| rarity(place.visits)));
-        let index = (!weights.is_empty()).then(|| weighted_index(&weights, &mut self.draws))?;
-        let place = self.places.values_mut().nth(index)?;
+        let index = weighted_index(&weights, &mut self.draws);
+        let place = self.places.values_mut().nth(index).expect("each weight has a place");
         place.visits += 1;
 
         let (Walk { cluster, seed, detour }, at) = (&*place.walk, place.at);
@@ -145,7 +150,7 @@ impl Search<'_> {
         let shared = detour.redraw.iter().filter(|redraw| redraw.from < from).copied().collect();
 
         let length = at + pace * pick(&FURTHER, &mut self.draws);
-        Some(self.walk(cluster, seed, shared, (from, length)))
+        self.walk(cluster, seed, shared, (from, length))
     }
 
     /// Returns a walk that draws anew `from` a time, and ends at about `length`.

@@ -1,7 +1,7 @@
 //! Aims the hunt for servers at a stored failure.
 
 use super::{Findings, Found, Stored};
-use crate::hunt::{Aim, Candidate, Cause, FailureKind, Focus, ForServers, Hunt, Search, Sighting, Stop};
+use crate::hunt::{Aim, Candidate, Cause, FailureKind, Focus, ForServers, Hunt, Search, Stop, StoredPlace};
 use serde_json::json;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_engine::faults::declared::{Fault, Kind};
@@ -25,8 +25,8 @@ pub struct Surroundings<'a> {
 
 impl Stored<'_> {
     /// Returns the places of the stored run. The programs must still have their failure.
-    pub fn places(&self, cause: Option<&Cause>) -> Vec<Sighting> {
-        Sighting::all(&self.observe(), cause)
+    pub fn places(&self, cause: Option<&Cause>) -> Vec<StoredPlace> {
+        StoredPlace::all(&self.observe(), cause)
     }
 
     fn observe(&self) -> Observed {
@@ -46,7 +46,7 @@ impl Stored<'_> {
             return;
         };
         let budget = self.ready.kind().replay;
-        let focus = Arc::new(Focus::new(self.sightings(), &self.observe()));
+        let focus = Arc::new(Focus::new(self.stored_places(), &self.observe()));
         let aim = Aim { focus, check: self.check.to_owned(), has_fixed_seeds: seeds.is_some() };
 
         let first = self.seed.wrapping_add(1).min(u64::MAX / 2);
@@ -80,14 +80,14 @@ impl Stored<'_> {
     }
 
     /// A scenario, or a file of an earlier release, knows only the places of its failpoints.
-    fn sightings(&self) -> Vec<Sighting> {
+    fn stored_places(&self) -> Vec<StoredPlace> {
         if let Some(control) = self.control.filter(|control| !control.places.is_empty()) {
             return control.places.clone();
         }
         let faults = self.ready.scenario().file.faults.iter().enumerate();
         let struck = faults.filter(|(index, _)| self.struck.is_none_or(|struck| struck.contains(index)));
         let place_of = |fault: &Fault| match &fault.kind {
-            Kind::Failpoint(failpoint) => Sighting::of_failpoint(failpoint),
+            Kind::Failpoint(failpoint) => StoredPlace::of_failpoint(failpoint),
             _ => None,
         };
         let near = self.control.and_then(|control| control.near.clone());

@@ -1,7 +1,7 @@
 //! Converts the control in a failure file of an earlier release while it is read.
 
 use super::{Control, Rate};
-use crate::hunt::Sighting;
+use crate::hunt::StoredPlace;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
@@ -15,9 +15,9 @@ pub(super) struct StoredControl {
     #[serde(default)]
     shared: bool,
     #[serde(default)]
-    places: Vec<Sighting>,
+    places: Vec<StoredPlace>,
     written: Option<Map<String, Value>>,
-    near: Option<Sighting>,
+    near: Option<StoredPlace>,
     /// 9de6826a measured `rate` with a failpoint instead of a restart, and this one as we do.
     unanchored: Option<Rate>,
     /// That failpoint.
@@ -35,7 +35,7 @@ struct Anchor {
 impl From<StoredControl> for Control {
     fn from(stored: StoredControl) -> Control {
         let near = match stored.anchor.map(|anchor| anchor.fault.kind) {
-            Some(Kind::Failpoint(failpoint)) => Sighting::of_failpoint(&failpoint),
+            Some(Kind::Failpoint(failpoint)) => StoredPlace::of_failpoint(&failpoint),
             _ => stored.near,
         };
         let rate = stored.unanchored.unwrap_or(stored.rate);

@@ -1,14 +1,15 @@
 //! Removes strikes from a run that has failed until the guilty ones remain, and names its cause.
 //!
-//! A run stays the same up to any turn, so a search by halves finds the turn after which it first fails. Without an
-//! earlier turn, all later calls move. So the nemesis plays the remaining turns anew, at several times.
+//! A run stays the same up to any disturbance, so a search by halves finds the disturbance after which it first fails.
+//! Without an earlier disturbance, all later calls move. So the nemesis plays the remaining disturbances anew, at
+//! several times.
 
 use super::cluster::Cluster;
+use super::disturbance::{Change, Disturbance, PlannedStrike};
 use super::execution::Trial;
 use super::faults::{Class, Position, fault};
 use super::mutation::Mutation;
 use super::nemesis::Source;
-use super::turn::{Blow, Change, Turn};
 use super::{Servers, next_milli};
 use crate::hunt::cause::{Cause, Severity, are_losses};
 use crate::hunt::job::Job;
@@ -21,12 +22,14 @@ use splitbrain_engine::faults::declared::{Fault, Kind, Target};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 
-/// A failure may need luck besides its strikes. So some turns get up to this many runs before they count as innocent.
+/// A failure may need a rare timing besides its strikes. So some disturbances get up to this many runs before they
+/// count as innocent.
 const TRIES_MAX: u32 = 24;
 const TRIES_MIN: u32 = 2;
 /// Those runs may take this much work, which is about a second.
 const WORK_OF_TRIES: u64 = 120_000;
-/// The removal of turns ends after this many attempts, or after this many times the work of the run and of those tries.
+/// The removal of disturbances ends after this many attempts, or after this many times the work of the run and of those
+/// tries.
 const REMOVALS_MAX: usize = 8;
 const WORK_OF_REMOVALS: u64 = 2;
 /// The number of lost files that get a control run each.
@@ -35,8 +38,8 @@ const FILES_MAX: usize = 8;
 pub struct Blame {
     pub trial: Trial,
     pub cause: Option<Cause>,
-    /// The turns of the first run up to its failure.
-    pub judged_turns: Vec<Turn>,
+    /// The disturbances of the first run up to its failure.
+    pub judged_disturbances: Vec<Disturbance>,
 }
 
 /// The simplest run so far that has a failure.
@@ -54,18 +57,18 @@ impl Servers<'_> {
     pub(super) fn blame(&self, trial: Trial, cluster: &Cluster) -> Blame {
         let (reason, _) = trial.failure().expect("only a failure is blamed");
         if reason == Reason::nondeterminism() {
-            return Blame { judged_turns: Vec::new(), trial, cause: None };
+            return Blame { judged_disturbances: Vec::new(), trial, cause: None };
         }
         let draws = Stream::new(trial.job.seed, Purpose::Swarm, 1);
         let mut case = Case { servers: self, cluster: cluster.clone(), reason, best: trial, draws, work: 0 };
 
         case.end_at_first_failure();
-        let judged_turns = case.best.turns.clone();
+        let judged_disturbances = case.best.disturbances.clone();
         if let Some(cause) = case.earlier_cause() {
-            return Blame { trial: case.best, cause: Some(cause), judged_turns };
+            return Blame { trial: case.best, cause: Some(cause), judged_disturbances };
         }
         case.remove_plan();
-        case.remove_turns();
+        case.remove_disturbances();
         // No shrinker follows `replay`.
         if case.reason.lets_run_go_on() || self.aim.is_some() {
             case.soften();
@@ -73,13 +76,13 @@ impl Servers<'_> {
 
         // The evidence of the other failures names their cause. `replay` needs one only to tell failures apart.
         if !case.reason.lets_run_go_on() || self.aim.is_some() && self.known_failures.is_empty() {
-            return Blame { trial: self.checked(case.best), cause: None, judged_turns };
+            return Blame { trial: self.checked(case.best), cause: None, judged_disturbances };
         }
         let site = case.site();
         case.best = self.checked(case.best);
 
         let has_cause = case.best.failure().is_some_and(|(reason, _)| reason.lets_run_go_on());
-        Blame { cause: has_cause.then(|| case.cause(site)), trial: case.best, judged_turns }
+        Blame { cause: has_cause.then(|| case.cause(site)), trial: case.best, judged_disturbances }
     }
 }
 
@@ -89,32 +92,39 @@ impl Case<'_> {
         trial.failure().is_some_and(|(own, _)| own == self.reason || are_losses(&own.check, &self.reason.check))
     }
 
-    fn with(&self, mutation: Mutation, turns: &[Turn]) -> Trial {
+    fn with(&self, mutation: Mutation, disturbances: &[Disturbance]) -> Trial {
         let job = Job { mutation: Some(mutation), ..self.best.job.clone() };
-        self.servers.repeat(job, turns.to_vec(), self.servers.warm())
+        self.servers.repeat(job, disturbances.to_vec(), self.servers.warm())
     }
 
     fn end_at_first_failure(&mut self) {
-        // The first `passing` turns are not known to fail. The first turn alone is the cheapest try.
+        // The first `passing` disturbances are not known to fail. The first disturbance alone is the cheapest try.
         let mut passing = 0;
-        while !self.best.has_ended_early && passing + 1 < self.best.turns.len() && !interrupt::is_set() {
-            let turns = &self.best.turns[..if passing == 0 { 1 } else { passing.midpoint(self.best.turns.len()) }];
-            let (last, mut mutation) = (&turns[turns.len() - 1], self.best.mutation());
+        while !self.best.has_ended_early && passing + 1 < self.best.disturbances.len() && !interrupt::is_set() {
+            let disturbances = &self.best.disturbances
+                [..if passing == 0 { 1 } else { passing.midpoint(self.best.disturbances.len()) }];
+            let (last, mut mutation) = (&disturbances[disturbances.len() - 1], self.best.mutation());
             mutation.faults.truncate(last.faults);
             mutation.length = mutation.length.and(Some(next_milli(last.time.end).max(self.cluster.least_length)));
 
-            let shorter = self.with(mutation, turns);
-            if self.fails_alike(&shorter) { self.best = shorter } else { passing = turns.len() }
+            let shorter = self.with(mutation, disturbances);
+            if self.fails_alike(&shorter) { self.best = shorter } else { passing = disturbances.len() }
         }
     }
 
-    /// Returns the cause of an earlier failure of this hunt, if the last turn has all that it needs. A frequent failure
-    /// would otherwise take most of the time.
+    /// Returns the cause of an earlier failure of this hunt, if the last disturbance has all that it needs. A frequent
+    /// failure would otherwise take most of the time.
     fn earlier_cause(&self) -> Option<Cause> {
-        let ((reason, _), turns, mutation) = (self.best.failure()?, &self.best.turns, self.best.mutation());
-        let own = self.harshness(&mutation.faults[..turns.iter().nth_back(1).map_or(0, |turn| turn.faults)]);
+        let ((reason, _), disturbances, mutation) =
+            (self.best.failure()?, &self.best.disturbances, self.best.mutation());
+        let own = self
+            .harshness(&mutation.faults[..disturbances.iter().nth_back(1).map_or(0, |disturbance| disturbance.faults)]);
         let calls = &self.best.finished.observations.places.calls;
-        let places = turns.last().into_iter().flat_map(|turn| &turn.blows).filter_map(|blow| calls.get(blow.index));
+        let places = disturbances
+            .last()
+            .into_iter()
+            .flat_map(|disturbance| &disturbance.strikes)
+            .filter_map(|strike| calls.get(strike.index));
         let sites = Vec::from_iter(places.map(|call| site_of(&call.place)));
 
         let explains = |known: &&Cause| {
@@ -127,7 +137,7 @@ impl Case<'_> {
         earlier.filter_map(|kind| kind.cause.as_ref()).find(explains).cloned()
     }
 
-    /// Does without the faults of a plan or of the scenario: with no fault at all, or with the last turn.
+    /// Does without the faults of a plan or of the scenario: with no fault at all, or with the last disturbance.
     fn remove_plan(&mut self) {
         let job = Job { plan: self.servers.roles.short, ..self.best.job.clone() };
         if job.plan == self.best.job.plan || job.is_plain {
@@ -139,48 +149,53 @@ impl Case<'_> {
 
         if self.fails_alike(&calm) {
             self.best = calm;
-        } else if let Some(last) = self.best.turns.last().cloned()
+        } else if let Some(last) = self.best.disturbances.last().cloned()
             && let Some(alone) = self.attempt_in(&job, vec![last], TRIES_MAX)
         {
             self.best = alone;
         }
     }
 
-    /// Tries the last turn alone. If it needs others, removes ever smaller groups of them.
-    fn remove_turns(&mut self) {
-        let (mut size, mut first) = (self.best.turns.len().saturating_sub(1), 0);
+    /// Tries the last disturbance alone. If it needs others, removes ever smaller groups of them.
+    fn remove_disturbances(&mut self) {
+        let (mut size, mut first) = (self.best.disturbances.len().saturating_sub(1), 0);
         let most = self.work + WORK_OF_REMOVALS * (self.best.work() + WORK_OF_TRIES);
         for _ in 0..REMOVALS_MAX {
-            let mut turns = self.best.turns.clone();
-            if first + 1 >= turns.len() {
-                (size, first) = (size.min(turns.len()) / 2, 0);
+            let mut disturbances = self.best.disturbances.clone();
+            if first + 1 >= disturbances.len() {
+                (size, first) = (size.min(disturbances.len()) / 2, 0);
             }
-            if size == 0 || turns.len() == 1 || self.work > most {
+            if size == 0 || disturbances.len() == 1 || self.work > most {
                 break;
             }
-            turns.drain(first..(first + size).min(turns.len() - 1));
-            match self.attempt(turns, TRIES_MAX) {
+            disturbances.drain(first..(first + size).min(disturbances.len() - 1));
+            match self.attempt(disturbances, TRIES_MAX) {
                 Some(fewer) => self.best = fewer,
                 None => first += size,
             }
         }
     }
 
-    /// Takes away what the failure does not need of its turns, and replaces power failures with kills.
+    /// Takes away what the failure does not need of its disturbances, and replaces power failures with kills.
     fn soften(&mut self) {
-        let withhold_errors = |turn: &mut Turn| {
-            let errors = turn.blows.iter_mut().filter(|blow| blow.fault.action == FailpointAction::Error);
-            errors.for_each(|blow| blow.change = Some(Change::NoError));
+        let withhold_errors = |disturbance: &mut Disturbance| {
+            let errors = disturbance.strikes.iter_mut().filter(|strike| strike.fault.action == FailpointAction::Error);
+            errors.for_each(|strike| strike.change = Some(Change::NoError));
         };
-        if self.best.turns.iter().any(Turn::has_error) {
+        if self.best.disturbances.iter().any(Disturbance::has_error) {
             self.change(TRIES_MAX, withhold_errors);
         }
-        // A turn keeps its episode, or else one strike.
-        let is_long = |turn: &Turn| turn.blows.len() > usize::from(turn.steps.is_empty());
-        let shorten = |turn: &mut Turn| turn.blows.truncate(turn.blows.len() - usize::from(is_long(turn)));
-        while self.best.turns.iter().any(is_long) && self.change(1, shorten) {}
-        let behead = |turn: &mut Turn| _ = turn.blows.drain(..usize::from(turn.blows.len() > 1));
-        while self.best.turns.iter().any(|turn| turn.blows.len() > 1) && self.change(TRIES_MIN, behead) {}
+        // A disturbance keeps its episode, or else one strike.
+        let is_long = |disturbance: &Disturbance| disturbance.strikes.len() > usize::from(disturbance.steps.is_empty());
+        let shorten = |disturbance: &mut Disturbance| {
+            disturbance.strikes.truncate(disturbance.strikes.len() - usize::from(is_long(disturbance)))
+        };
+        while self.best.disturbances.iter().any(is_long) && self.change(1, shorten) {}
+        let drop_first_strike =
+            |disturbance: &mut Disturbance| _ = disturbance.strikes.drain(..usize::from(disturbance.strikes.len() > 1));
+        while self.best.disturbances.iter().any(|disturbance| disturbance.strikes.len() > 1)
+            && self.change(TRIES_MIN, drop_first_strike)
+        {}
 
         // No later attempt may draw a power failure that the run does not need, or it could show another bug.
         let added = self.best.mutation().faults;
@@ -196,38 +211,44 @@ impl Case<'_> {
         }
     }
 
-    /// Changes all turns, if the failure stays.
-    fn change(&mut self, tries: u32, change: impl Fn(&mut Turn)) -> bool {
-        let mut turns = self.best.turns.clone();
-        turns.iter_mut().for_each(change);
-        self.attempt(turns, tries).map(|changed| self.best = changed).is_some()
+    /// Changes all disturbances, if the failure stays.
+    fn change(&mut self, tries: u32, change: impl Fn(&mut Disturbance)) -> bool {
+        let mut disturbances = self.best.disturbances.clone();
+        disturbances.iter_mut().for_each(change);
+        self.attempt(disturbances, tries).map(|changed| self.best = changed).is_some()
     }
 
-    fn attempt(&mut self, turns: Vec<Turn>, tries: u32) -> Option<Trial> {
-        self.attempt_in(&self.best.job.clone(), turns, tries)
+    fn attempt(&mut self, disturbances: Vec<Disturbance>, tries: u32) -> Option<Trial> {
+        self.attempt_in(&self.best.job.clone(), disturbances, tries)
     }
 
-    /// Returns a run of these turns that has the failure. If nothing is missing, the first run keeps their times.
-    fn attempt_in(&mut self, job: &Job, turns: Vec<Turn>, tries: u32) -> Option<Trial> {
+    /// Returns a run of these disturbances that has the failure. If nothing is missing, the first run keeps their
+    /// times.
+    fn attempt_in(&mut self, job: &Job, disturbances: Vec<Disturbance>, tries: u32) -> Option<Trial> {
         let before = self.work;
-        let has_same_past = job.plan == self.best.job.plan && turns.len() == self.best.turns.len();
+        let has_same_past = job.plan == self.best.job.plan && disturbances.len() == self.best.disturbances.len();
         for number in 0..tries {
             if number >= TRIES_MIN && self.work >= before + WORK_OF_TRIES || interrupt::is_set() {
                 break;
             }
             let latest = self.cluster.timeout * (2 + u64::from(number.isqrt()));
-            // The failure may need as much data as there was at the time of the turn.
-            let first =
-                if number == 1 { turns[0].time.start } else { self.draws.within(Span::new(Nanos::ZERO, latest)) };
+            // The failure may need as much data as there was at the time of the disturbance.
+            let first = if number == 1 {
+                disturbances[0].time.start
+            } else {
+                self.draws.within(Span::new(Nanos::ZERO, latest))
+            };
             let first = (number > 0 || !has_same_past).then_some(first);
 
             // Other lengths of the same faults may suit these times better.
-            let luck = if number >= TRIES_MIN && number % 2 == 1 { self.draws.next_word() } else { 0 };
-            let turns = turns.iter().map(|turn| Turn { luck: turn.luck ^ luck, ..turn.clone() });
+            let salt = if number >= TRIES_MIN && number % 2 == 1 { self.draws.next_word() } else { 0 };
+            let disturbances = disturbances
+                .iter()
+                .map(|disturbance| Disturbance { seed: disturbance.seed ^ salt, ..disturbance.clone() });
 
-            let trial = self.servers.play(job, &self.cluster, Source::Script(turns.collect(), first), 0);
+            let trial = self.servers.play(job, &self.cluster, Source::Script(disturbances.collect(), first), 0);
             self.work += trial.work();
-            if self.fails_alike(&trial) && !trial.turns.is_empty() {
+            if self.fails_alike(&trial) && !trial.disturbances.is_empty() {
                 return Some(trial);
             }
         }
@@ -236,31 +257,35 @@ impl Case<'_> {
 
     /// Returns the function or the file of the last strike, unless the same fault at a packet has the failure too.
     fn site(&mut self) -> Option<String> {
-        let mut turns = self.best.turns.clone();
-        // A blow without its error can still have the power failure before the repetition of its call.
+        let mut disturbances = self.best.disturbances.clone();
+        // A strike without its error can still have the power failure before the repetition of its call.
         let Observed { calls, strikes, .. } = &self.best.finished.observations.places;
-        let has_struck = |blow: &Blow| strikes.iter().any(|strike| strike.call.place.id == calls[blow.index].place.id);
-        let blow =
-            turns.iter_mut().flat_map(|turn| &mut turn.blows).rfind(|it| it.change.is_none() || has_struck(it))?;
-        let site = site_of(&calls[blow.index].place);
+        let has_struck =
+            |strike: &PlannedStrike| strikes.iter().any(|it| it.call.place.id == calls[strike.index].place.id);
+        let strike = disturbances
+            .iter_mut()
+            .flat_map(|disturbance| &mut disturbance.strikes)
+            .rfind(|it| it.change.is_none() || has_struck(it))?;
+        let site = site_of(&calls[strike.index].place);
 
-        match (blow.fault.action, blow.change) {
+        match (strike.fault.action, strike.change) {
             // No other call can fail in the same way.
             (FailpointAction::Error, None) => return Some(site),
-            (FailpointAction::Error, Some(_)) => blow.fault = fault(FailpointAction::Crash, Position::After),
+            (FailpointAction::Error, Some(_)) => strike.fault = fault(FailpointAction::Crash, Position::After),
             _ => {}
         }
-        blow.change = Some(Change::Elsewhere);
-        let has_moved =
-            |trial: &Trial| trial.turns.iter().flat_map(|it| &it.blows).any(|it| it.change == Some(Change::Elsewhere));
-        self.attempt(turns, TRIES_MAX).filter(has_moved).is_none().then_some(site)
+        strike.change = Some(Change::Elsewhere);
+        let has_moved = |trial: &Trial| {
+            trial.disturbances.iter().flat_map(|it| &it.strikes).any(|it| it.change == Some(Change::Elsewhere))
+        };
+        self.attempt(disturbances, TRIES_MAX).filter(has_moved).is_none().then_some(site)
     }
 
     fn cause(&self, site: Option<String>) -> Cause {
         let cause = Cause { files: self.lost_files().unwrap_or_else(|| self.stalled_files()), ..self.harshness(&[]) };
-        // Several strikes have remained because the loss needs luck. So a control can pass for lack of that.
-        let is_lucky = self.best.finished.observations.places.strikes.len() > 1 && !cause.files.is_empty();
-        Cause { site: site.filter(|_| !is_lucky || cause.fault == Severity::DiskError), ..cause }
+        // Several strikes have remained because the loss needs a rare timing. So a control can pass for lack of that.
+        let needs_timing = self.best.finished.observations.places.strikes.len() > 1 && !cause.files.is_empty();
+        Cause { site: site.filter(|_| !needs_timing || cause.fault == Severity::DiskError), ..cause }
     }
 
     /// Returns the cause that the faults suggest, apart from some.
@@ -279,7 +304,7 @@ impl Case<'_> {
     /// Returns whether the failure stays if no power failure harms these files.
     fn fails_with(&self, mutation: &Mutation, safe: &[String]) -> bool {
         let safe_files = [&mutation.safe_files, safe].concat();
-        self.fails_alike(&self.with(Mutation { safe_files, ..mutation.clone() }, &self.best.turns))
+        self.fails_alike(&self.with(Mutation { safe_files, ..mutation.clone() }, &self.best.disturbances))
     }
 
     /// Returns the files whose loss the failure needs. The known ones are the first to be saved, so they hide no other.

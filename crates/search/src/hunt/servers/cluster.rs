@@ -23,7 +23,7 @@ pub const WARM_UP: Tenths = 5..=20;
 /// A node that has lagged is still catching up.
 pub const CATCH_UP: Tenths = 0..=10;
 
-/// The nemesis ends a run after its last turn, and at the latest after this many timeouts.
+/// The nemesis ends a run after its last disturbance, and at the latest after this many timeouts.
 pub const TIMEOUTS_MAX: u64 = 1000;
 
 /// The number of timeouts that a cluster gets after a restart: one to notice it, and one for an election.

@@ -35,7 +35,7 @@ pub struct Pair {
 #[serde(from = "[u16; 2]", into = "[u16; 2]")]
 pub struct Tries {
     pub struck: u16,
-    /// The number of turns that have waited for it in vain.
+    /// The number of disturbances that have waited for it in vain.
     pub missed: u16,
 }
 

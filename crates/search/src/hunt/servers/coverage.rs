@@ -2,10 +2,10 @@
 
 use super::corpus::{Corpus, Pair, Stake};
 use super::crash_states::Restarts;
+use super::disturbance::{Disturbance, PlannedStrike};
 use super::faults::{Position, Sequel};
 use super::mutation::Mutation;
 use super::steps::Step;
-use super::turn::{Blow, Turn};
 use crate::hunt::cause::Cause;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{FailpointAction, Milestone, Observed, Strike};
@@ -20,7 +20,7 @@ pub struct Coverage {
     #[serde(rename = "hits")]
     pub injections: Vec<Injection>,
     pub tried: Vec<Pair>,
-    /// The pairs for which a turn has waited in vain.
+    /// The pairs for which a disturbance has waited in vain.
     pub missed: Vec<Pair>,
     /// The number of threads that have stalled and gone on.
     pub stalls: u64,
@@ -89,7 +89,7 @@ pub struct Injection {
 /// The calls of a run, with what lies around them.
 pub struct Calls<'a> {
     pub observed: &'a Observed,
-    pub turns: &'a [Turn],
+    pub disturbances: &'a [Disturbance],
     /// The time up to which a further failpoint would be fair, and would strike.
     pub end: Nanos,
 }
@@ -116,16 +116,18 @@ impl Calls<'_> {
         (0..calls.len()).filter(move |index| calls[*index].time < self.end && !is_spoilt(*index))
     }
 
-    /// Returns the index of the last turn that has begun before a call.
-    pub fn turn_of(&self, index: usize) -> Option<usize> {
-        self.turns.partition_point(|turn| turn.time.start <= self.observed.calls[index].time).checked_sub(1)
+    /// Returns the index of the last disturbance that has begun before a call.
+    pub fn disturbance_of(&self, index: usize) -> Option<usize> {
+        self.disturbances
+            .partition_point(|disturbance| disturbance.time.start <= self.observed.calls[index].time)
+            .checked_sub(1)
     }
 
-    /// Returns the steps that have led to a call. A recovery can go on for a `timeout` after its turn.
+    /// Returns the steps that have led to a call. A recovery can go on for a `timeout` after its disturbance.
     fn way_to(&self, index: usize, timeout: Nanos) -> Vec<Step> {
-        let Some(turn) = self.turn_of(index) else { return Vec::new() };
-        let own = self.turns[turn].way_to(index);
-        match turn.checked_sub(1).map(|previous| &self.turns[previous]) {
+        let Some(disturbance) = self.disturbance_of(index) else { return Vec::new() };
+        let own = self.disturbances[disturbance].way_to(index);
+        match disturbance.checked_sub(1).map(|previous| &self.disturbances[previous]) {
             Some(previous) if own.is_empty() && self.observed.calls[index].time < previous.time.end + timeout => {
                 previous.way_to(index)
             }
@@ -135,9 +137,9 @@ impl Calls<'_> {
 }
 
 impl Coverage {
-    /// `timeout` is that of the servers. It is `None` if the run has faults besides those of its turns.
+    /// `timeout` is that of the servers. It is `None` if the run has faults besides those of its disturbances.
     pub(super) fn of(calls: &Calls, timeout: Option<Nanos>, known: &Corpus) -> Coverage {
-        let (Calls { observed, turns, .. }, first_write) = (calls, calls.first_write());
+        let (Calls { observed, disturbances, .. }, first_write) = (calls, calls.first_write());
         let mut places = SortedMap::new();
         for place in observed.calls.iter().map(|call| &call.place) {
             let about = || known.places.get(&place.id).is_none_or(|it| !it.is_seen()).then(|| place.to_string());
@@ -157,26 +159,30 @@ impl Coverage {
             }
         }
 
-        // The ID of a place can have changed since its blow: see `names`.
-        let blows = turns.iter().flat_map(|turn| &turn.blows);
-        // A call may outlast the faults. A blow that waits for a later call ends with a restart anyway.
-        let has_struck = |Blow { call, fault, .. }: &&Blow| {
+        // The ID of a place can have changed since its strike: see `names`.
+        let strikes = disturbances.iter().flat_map(|disturbance| &disturbance.strikes);
+        // A call may outlast the faults. A strike that waits for a later call ends with a restart anyway.
+        let has_struck = |PlannedStrike { call, fault, .. }: &&PlannedStrike| {
             let is_own = |it: &Strike| it.call.node == call.node && (call.time..calls.end).contains(&it.call.time);
             !matches!(fault.position, Position::Before | Position::After) || observed.strikes.iter().any(is_own)
         };
-        let tried = blows
+        let tried = strikes
             .clone()
             .filter(has_struck)
             .filter_map(|it| Some(Pair { place: observed.calls.get(it.index)?.place.id, ..it.pair? }));
         let stalls =
-            blows.filter(|it| it.fault.action == FailpointAction::Stall && it.fault.sequel != Sequel::PromptLoss);
+            strikes.filter(|it| it.fault.action == FailpointAction::Stall && it.fault.sequel != Sequel::PromptLoss);
         Coverage {
             places: places.into_values().collect(),
             injections: observed.strikes.iter().filter(|it| it.call.time < calls.end).map(injection).collect(),
             tried: tried.collect(),
-            missed: turns.iter().filter_map(|turn| turn.missed).collect(),
+            missed: disturbances.iter().filter_map(|disturbance| disturbance.missed).collect(),
             stalls: stalls.count() as u64,
-            episodes: turns.iter().map(|turn| turn.steps.clone()).filter(|steps| !steps.is_empty()).collect(),
+            episodes: disturbances
+                .iter()
+                .map(|disturbance| disturbance.steps.clone())
+                .filter(|steps| !steps.is_empty())
+                .collect(),
             ..Coverage::default()
         }
     }

@@ -4,11 +4,11 @@ use super::blame::Blame;
 use super::cluster::{Cluster, TIMEOUTS_MAX};
 use super::coverage::{Calls, Coverage, Guilty, injection};
 use super::crash_states::{self, Alarm};
+use super::disturbance::{Disturbance, Goal, PlannedStrike};
 use super::faults::{Position, loss};
 use super::list::List;
 use super::mutation::{Mutation, start_of};
 use super::nemesis::{Source, Striker};
-use super::turn::{Blow, Turn, Wish};
 use super::watch::failpoint_at;
 use super::{MILLISECOND, Order, Servers, names, next_milli};
 use crate::hunt::Hunt;
@@ -33,16 +33,16 @@ const WARY_EVERY: u64 = 32;
 /// Alarms of the same form get this many ordinary runs. If these pass, the server only fails when it is alone.
 const CONFIRMATIONS_MAX: u32 = 2;
 
-/// A new process costs as much as so many turns of threads.
+/// A new process costs as much as so many disturbances of threads.
 const WORK_OF_START: u64 = 1500;
 
 /// A run, and the job that repeats it without a nemesis.
 pub struct Trial {
     pub job: Job,
-    pub turns: Vec<Turn>,
+    pub disturbances: Vec<Disturbance>,
     pub drawn: Box<dyn Runnable>,
     pub finished: Finished,
-    /// Whether its last turn is the one after which the cluster has failed.
+    /// Whether its last disturbance is the one after which the cluster has failed.
     pub has_ended_early: bool,
     /// See [`Calls::end`].
     fair_until: Nanos,
@@ -64,7 +64,7 @@ impl Trial {
     }
 
     fn calls(&self) -> Calls<'_> {
-        Calls { observed: &self.finished.observations.places, turns: &self.turns, end: self.fair_until }
+        Calls { observed: &self.finished.observations.places, disturbances: &self.disturbances, end: self.fair_until }
     }
 }
 
@@ -73,21 +73,21 @@ impl Servers<'_> {
     pub(super) fn execute(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
         let cluster = job.order.as_ref().map_or(&self.cluster, |order| &order.cluster);
         let mut trial = match &job.order {
-            Some(Order { wishes, share, luck, .. }) => {
+            Some(Order { goals, share, seed, .. }) => {
                 let focus = self.aim.map(|aim| aim.focus.clone());
                 let list = Box::new(List { corpus: self.known.clone(), share: *share, focus });
-                self.play(job, cluster, Source::Wishes(wishes.iter().cloned().collect(), list), *luck)
+                self.play(job, cluster, Source::Goals(goals.iter().cloned().collect(), list), *seed)
             }
             None => self.repeat(job.clone(), Vec::new(), self.warm()),
         };
 
-        // A failure is repeated once it has lost its innocent turns.
+        // A failure is repeated once it has lost its innocent disturbances.
         let is_wary = (number < WARY_FIRST || number.is_multiple_of(WARY_EVERY)) && trial.failure().is_none();
         if is_wary && is_worth_repeating(&trial.finished.summary, &trial.finished.verdict) {
             trial = self.checked(trial);
         }
         // No other run gets to the places of old age, so their pairs could not be tried.
-        let is_aging = job.order.as_ref().is_some_and(|order| order.wishes.contains(&Wish::Age));
+        let is_aging = job.order.as_ref().is_some_and(|order| order.goals.contains(&Goal::Age));
         let mut coverage = if is_aging { Coverage::default() } else { self.coverage_of(&trial, cluster) };
         let (job, summary) = (trial.job.clone(), trial.finished.summary.clone());
         let mut record = job.record(self.plan(job.plan), &*trial.drawn, None, summary);
@@ -116,11 +116,15 @@ impl Servers<'_> {
             return record.result.set_failure(&mut record.failure, trial.failure());
         }
 
-        let Blame { trial, cause, judged_turns } = self.blame(trial, cluster);
+        let Blame { trial, cause, judged_disturbances } = self.blame(trial, cluster);
         // A failure can hide what the later strikes have done.
-        coverage
-            .tried
-            .truncate(judged_turns.iter().flat_map(|turn| &turn.blows).filter(|it| it.pair.is_some()).count());
+        coverage.tried.truncate(
+            judged_disturbances
+                .iter()
+                .flat_map(|disturbance| &disturbance.strikes)
+                .filter(|it| it.pair.is_some())
+                .count(),
+        );
 
         record.result.set_failure(&mut record.failure, trial.failure());
         if record.failure.is_none() && !trial.finished.observations.has_used_snapshot && self.trusts_snapshots() {
@@ -133,40 +137,40 @@ impl Servers<'_> {
     }
 
     /// Runs a job with a nemesis.
-    pub(super) fn play(&self, job: &Job, cluster: &Cluster, source: Source, luck: u64) -> Trial {
-        let is_guest = job.plan != self.roles.short;
-        let length = (!is_guest).then(|| cluster.timeout * TIMEOUTS_MAX);
+    pub(super) fn play(&self, job: &Job, cluster: &Cluster, source: Source, seed: u64) -> Trial {
+        let has_other_faults = job.plan != self.roles.short;
+        let length = (!has_other_faults).then(|| cluster.timeout * TIMEOUTS_MAX);
         let mut mutation = Mutation { faults: Vec::new(), length, ..job.mutation.clone().unwrap_or_default() };
         let drawn = self.draw(&Job { mutation: Some(mutation.clone()), ..job.clone() });
 
-        let striker = Rc::new(RefCell::new(Striker::new(cluster.clone(), is_guest, source, luck)));
+        let striker = Rc::new(RefCell::new(Striker::new(cluster.clone(), has_other_faults, source, seed)));
         let finished = self.run_once(job.seed, &*drawn, RunOptions { nemesis: Some(striker.clone()), ..self.warm() });
-        let game = &striker.borrow().game;
+        let state = &striker.borrow().state;
 
-        let planned = game.end.filter(|_| !is_guest && cluster.fixed_length.is_none());
+        let planned = state.end.filter(|_| !has_other_faults && cluster.fixed_length.is_none());
         let planned = planned.unwrap_or(drawn.scenario().file.run.length).min(drawn.scenario().file.run.length);
         let end = planned.min(next_milli(finished.summary.time).max(cluster.least_length));
-        (mutation.faults, mutation.length) = (game.faults.clone(), length.and(Some(end)));
+        (mutation.faults, mutation.length) = (state.faults.clone(), length.and(Some(end)));
         Trial {
             job: Job { mutation: Some(mutation), order: None, ..job.clone() },
-            turns: game.turns(end),
-            has_ended_early: finished.summary.time < planned || game.has_given_up,
-            fair_until: game.forgotten_sync.unwrap_or(end),
+            disturbances: state.disturbances(end),
+            has_ended_early: finished.summary.time < planned || state.has_given_up,
+            fair_until: state.forgotten_sync.unwrap_or(end),
             drawn,
             finished,
         }
     }
 
     /// Runs a job that declares all its faults.
-    pub(super) fn repeat(&self, job: Job, turns: Vec<Turn>, options: RunOptions) -> Trial {
+    pub(super) fn repeat(&self, job: Job, disturbances: Vec<Disturbance>, options: RunOptions) -> Trial {
         let drawn = self.draw(&job);
         let mut finished = self.run_once(job.seed, &*drawn, options);
         // A failpoint of the hunt may miss. Those of the user must strike in the runs without any.
-        if !turns.is_empty() {
+        if !disturbances.is_empty() {
             finished.summary.sometimes.forget_needs();
         }
         let fair_until = drawn.scenario().file.run.length;
-        Trial { job, turns, drawn, has_ended_early: finished.summary.time < fair_until, finished, fair_until }
+        Trial { job, disturbances, drawn, has_ended_early: finished.summary.time < fair_until, finished, fair_until }
     }
 
     pub(super) fn warm(&self) -> RunOptions {
@@ -189,7 +193,7 @@ impl Servers<'_> {
     /// Repeats a run as a user would: from a cold start, and without a nemesis. Only that result may accuse anybody.
     pub(super) fn checked(&self, first: Trial) -> Trial {
         let again = |record| {
-            let cold = self.repeat(first.job.clone(), first.turns.clone(), RunOptions::recording(record));
+            let cold = self.repeat(first.job.clone(), first.disturbances.clone(), RunOptions::recording(record));
             Trial { fair_until: first.fair_until, has_ended_early: first.has_ended_early, ..cold }
         };
         let mut cold = again(first.failure().is_some());
@@ -200,7 +204,7 @@ impl Servers<'_> {
 
         // If a snapshot or the nemesis has changed the run, the program is not to blame.
         let has_used_snapshot = first.finished.observations.has_used_snapshot;
-        if has_used_snapshot || !first.turns.is_empty() {
+        if has_used_snapshot || !first.disturbances.is_empty() {
             cold.finished.twice = difference(&cold.finished, &again(false).finished);
             if has_used_snapshot && cold.finished.twice.is_none() && !interrupt::is_set() {
                 self.changed_by_snapshot.get_or_init(|| first.job.seed);
@@ -211,9 +215,9 @@ impl Servers<'_> {
 
     /// Returns what a run has reached. If it has passed, restarts its nodes from some of their crash states.
     fn coverage_of(&self, trial: &Trial, cluster: &Cluster) -> Coverage {
-        let has_only_turns = trial.job.plan == self.roles.short || trial.drawn.scenario().file.faults.is_empty();
+        let has_only_disturbances = trial.job.plan == self.roles.short || trial.drawn.scenario().file.faults.is_empty();
         let all = Calls { end: trial.mutation().length.unwrap_or(trial.fair_until), ..trial.calls() };
-        let mut coverage = Coverage::of(&all, has_only_turns.then_some(cluster.timeout), &self.known);
+        let mut coverage = Coverage::of(&all, has_only_disturbances.then_some(cluster.timeout), &self.known);
 
         let summary = &trial.finished.summary;
         coverage.work = trial.work();
@@ -252,15 +256,17 @@ impl Servers<'_> {
         mutation.faults.push(failpoint_at(calls, Nanos::ZERO, action, side, disk).lasting(MILLISECOND));
         (mutation.length, mutation.reads_from) = (Some(end), Some(mutation.reads_from.unwrap_or(end)));
 
-        let mut turns = parent.turns[..parent.calls().turn_of(index).map_or(0, |turn| turn + 1)].to_vec();
-        let mut last = turns.pop().unwrap_or_default();
+        let mut disturbances = parent.disturbances
+            [..parent.calls().disturbance_of(index).map_or(0, |disturbance| disturbance + 1)]
+            .to_vec();
+        let mut last = disturbances.pop().unwrap_or_default();
         let position = if side == Side::After { Position::After } else { Position::Before };
-        last.blows.retain(|blow| blow.index < index);
+        last.strikes.retain(|strike| strike.index < index);
         let fault = loss(action, position, disk);
-        last.blows.push(Blow { call, index, has_led: false, fault, pair: None, change: None });
-        turns.push(Turn { time: last.time.start..end, faults: mutation.faults.len(), ..last });
+        last.strikes.push(PlannedStrike { call, index, has_led: false, fault, pair: None, change: None });
+        disturbances.push(Disturbance { time: last.time.start..end, faults: mutation.faults.len(), ..last });
 
-        let trial = self.repeat(Job { mutation: Some(mutation), ..parent.job.clone() }, turns, self.warm());
+        let trial = self.repeat(Job { mutation: Some(mutation), ..parent.job.clone() }, disturbances, self.warm());
         Trial { has_ended_early: true, ..trial }
     }
 }

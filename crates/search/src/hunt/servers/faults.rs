@@ -43,7 +43,7 @@ pub enum Sequel {
 }
 
 impl PlaceFault {
-    /// Returns whether healthy peers would hide its damage, so that only a turn with lagging nodes can try it.
+    /// Returns whether healthy peers would hide its damage, so that only a disturbance with lagging nodes can try it.
     pub fn needs_lag(self, call: CallKind, cluster: &Cluster) -> bool {
         let damages_one = self.action == Error && (call == CallKind::Read || self.sequel != Sequel::Usual);
         cluster.can_lag() && (damages_one || self.sequel == Sequel::Restart)

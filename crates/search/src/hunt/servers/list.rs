@@ -1,7 +1,7 @@
 //! The list of pairs from which one run takes its strikes.
 //!
-//! Each pair has a *level*, and the lowest is the most urgent. A run cannot choose what its servers do next. So a turn
-//! waits for one of the most urgent pairs, and the longer it waits, the more of the list it accepts.
+//! Each pair has a *level*, and the lowest is the most urgent. A run cannot choose what its servers do next. So a
+//! disturbance waits for one of the most urgent pairs, and the longer it waits, the more of the list it accepts.
 
 use super::cluster::Cluster;
 use super::corpus::{Corpus, Pair, PlaceState, Stake};
@@ -19,12 +19,13 @@ const OF_TRY: u32 = 24;
 const OF_OTHER_RUN: u32 = 6;
 /// The place is far from the failure that `replay` looks for.
 const OF_DISTANCE: u32 = 3 * OF_TRY;
-/// Each turn that has waited for its place in vain, and each step of that turn. This only keeps others from waiting.
+/// Each disturbance that has waited for its place in vain, and each step of that disturbance. This only keeps others
+/// from waiting.
 const OF_MISS: u32 = 3;
 /// A strike at a place makes up for so many misses.
 const MISSES_PER_STRIKE: u32 = 2;
 
-/// A turn aims at one of so many pairs, whose levels differ by less than this. Others would take its strike.
+/// A disturbance aims at one of so many pairs, whose levels differ by less than this. Others would take its strike.
 pub const MOST_URGENT: usize = 4;
 pub const SPREAD_OF_URGENT: u32 = OF_TRY / 4;
 

@@ -17,7 +17,7 @@ use splitbrain_engine::faults::declared::Failpoint;
 /// What survives an edit of a place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Sighting {
+pub struct StoredPlace {
     call: CallKind,
     subject: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -38,16 +38,16 @@ enum Role {
     Guilty,
 }
 
-impl Sighting {
+impl StoredPlace {
     /// Returns the places of a run that has a failure.
-    pub fn all(observed: &Observed, cause: Option<&Cause>) -> Vec<Sighting> {
+    pub fn all(observed: &Observed, cause: Option<&Cause>) -> Vec<StoredPlace> {
         let writes = Vec::from_iter(observed.landmarks.iter().filter(|it| it.event == Milestone::Acknowledges));
         let is_site = |place: &Place| cause.is_none_or(|cause| cause.site == Some(site_of(place)));
         let is_lost = |path| cause.is_some_and(|cause| cause.files.iter().any(|file| matches_pattern(file, path)));
         let first_call = observed.calls.first().map_or(Nanos::ZERO, |call| call.time);
         let last_start = observed.landmarks.iter().rfind(|it| it.event == Milestone::Starts && it.time > first_call);
 
-        let mut all: Vec<Sighting> = Vec::new();
+        let mut all: Vec<StoredPlace> = Vec::new();
         for call in &observed.calls {
             let after = writes.partition_point(|write| write.time < call.time) as u32;
             let index = all.iter().position(|known| known.is(&call.place));
@@ -63,22 +63,22 @@ impl Sighting {
             };
             match index {
                 Some(index) => all[index].role = all[index].role.max(role),
-                None => all.push(Sighting { after, role, ..Sighting::of(&call.place) }),
+                None => all.push(StoredPlace { after, role, ..StoredPlace::of(&call.place) }),
             }
         }
         all
     }
 
-    fn of(Place { call, subject, function, .. }: &Place) -> Sighting {
-        Sighting { call: *call, subject: subject.clone(), function: function.clone(), after: 0, role: Role::Guilty }
+    fn of(Place { call, subject, function, .. }: &Place) -> StoredPlace {
+        StoredPlace { call: *call, subject: subject.clone(), function: function.clone(), after: 0, role: Role::Guilty }
     }
 
     /// Returns the place that a failpoint names. That is all that a scenario, or a file of an earlier release, knows.
-    pub fn of_failpoint(failpoint: &Failpoint) -> Option<Sighting> {
+    pub fn of_failpoint(failpoint: &Failpoint) -> Option<StoredPlace> {
         let subject = failpoint.file.clone().or(failpoint.line.as_ref().map(|line| format!("\"{line}\"")));
         let (call, function) = (failpoint.call?, failpoint.function.clone());
         let is_named = subject.is_some() || function.is_some();
-        is_named.then(|| Sighting {
+        is_named.then(|| StoredPlace {
             call,
             subject: subject.unwrap_or_default(),
             function,
@@ -122,9 +122,9 @@ impl Sighting {
 
 /// The places of a stored failure, and those that an edit has added to its run.
 pub struct Focus {
-    stored: Vec<Sighting>,
+    stored: Vec<StoredPlace>,
     /// The guilty and the added ones. If none is guilty, every place is near.
-    centres: Vec<Sighting>,
+    centres: Vec<StoredPlace>,
 }
 
 /// What a hunt has done near a stored failure.
@@ -150,12 +150,12 @@ pub struct Nearby {
 
 impl Focus {
     /// `today` is the stored run with today's programs.
-    pub fn new(stored: Vec<Sighting>, today: &Observed) -> Focus {
+    pub fn new(stored: Vec<StoredPlace>, today: &Observed) -> Focus {
         let mut centres = Vec::from_iter(stored.iter().filter(|it| it.role == Role::Guilty).cloned());
         if !centres.is_empty() && stored.iter().any(|it| it.role != Role::Guilty) {
             let changes = today.calls.iter().map(|call| &call.place).filter(|it| Class::of(it.call).changes_disk());
             for place in changes.filter(|place| stored.iter().all(|known| !known.is(place))) {
-                centres.extend(centres.iter().all(|known| !known.is(place)).then(|| Sighting::of(place)));
+                centres.extend(centres.iter().all(|known| !known.is(place)).then(|| StoredPlace::of(place)));
             }
         }
         Focus { stored, centres }
@@ -187,7 +187,7 @@ impl Focus {
         let near = open.filter(|state| state.details.as_ref().is_some_and(|place| self.is_near(place)));
         let strikes = Vec::from_iter(near.clone().flat_map(|state| state.strikes(cluster)));
         Nearby {
-            unreached: unreached.into_iter().map(Sighting::describe).collect(),
+            unreached: unreached.into_iter().map(StoredPlace::describe).collect(),
             places: near.map(|state| state.about.clone()).collect(),
             pairs: strikes.len(),
             pairs_tried: strikes.iter().filter(|count| **count > 0).count(),
@@ -197,11 +197,11 @@ impl Focus {
     }
 
     /// Returns whether the code of a stored place has run, as far as the calls of the changed program can tell.
-    fn is_reached(&self, own: &Sighting, reached: &[&Place]) -> bool {
-        let has_vanished = |it: &&Sighting| reached.iter().all(|place| !it.is(place));
+    fn is_reached(&self, own: &StoredPlace, reached: &[&Place]) -> bool {
+        let has_vanished = |it: &&StoredPlace| reached.iter().all(|place| !it.is(place));
         let is_new = |place: &Place| self.stored.iter().all(|known| !known.is(place));
         let is_heir_of =
-            |place: &Place, it: &Sighting| is_new(place) && it.call == place.call && it.has_subject_of(place);
+            |place: &Place, it: &StoredPlace| is_new(place) && it.call == place.call && it.has_subject_of(place);
 
         reached.iter().any(|place| {
             // Its function has another name, or other callers.
@@ -210,7 +210,7 @@ impl Focus {
             let is_heir = self.stored.iter().filter(has_vanished).any(|it| is_heir_of(place, it));
             let is_replacement = is_new(place) && !is_heir && own.is_next_to(place) && place.call != CallKind::Read;
             // The fix has removed it, and a call remains that began with it, or with the only write before it.
-            let came_with_it = |it: &Sighting| it.function == own.function && it.after.max(1) == own.after.max(1);
+            let came_with_it = |it: &StoredPlace| it.function == own.function && it.after.max(1) == own.after.max(1);
             let is_removed = self.stored.iter().any(|it| it.is(place) && came_with_it(it));
             own.is(place) || is_renamed || is_replacement || is_removed
         })

@@ -1,19 +1,19 @@
-//! Decides what each run is to do: its plan, its workload, and the wishes for its turns.
+//! Decides what each run is to do: its plan, its workload, and the goals for its disturbances.
 
 use super::Servers;
 use super::cluster::Cluster;
 use super::corpus::Stake;
+use super::disturbance::Goal;
 use super::list::Share;
 use super::mutation::{Crowding, Mutation};
 use super::steps::{Form, RESTART, Step, are_costly};
-use super::turn::Wish;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;
 use splitbrain_core::node::{Nanos, Stream};
 use std::iter::repeat_n;
 
-/// A failure is found and blamed soonest in a short run. So a run has no more turns than the hunt has had runs.
-const TURNS_MAX: usize = 16;
+/// A failure is found and blamed soonest in a short run. So a run has no more disturbances than the hunt has had runs.
+const DISTURBANCES_MAX: usize = 16;
 /// Stalls are cheap, and a race needs many. So they come this many at a time.
 const STALLS_IN_A_ROW: usize = 8;
 /// One of this many runs has the faults of a plan or of the scenario.
@@ -39,11 +39,11 @@ const CROWDED_ONE_IN: u64 = 2;
 /// What a nemesis does in a run.
 #[derive(Clone)]
 pub struct Order {
-    pub(super) wishes: Vec<Wish>,
+    pub(super) goals: Vec<Goal>,
     /// It may be spared some faults.
     pub(super) cluster: Cluster,
     pub(super) share: Share,
-    pub(super) luck: u64,
+    pub(super) seed: u64,
 }
 
 impl Servers<'_> {
@@ -60,8 +60,8 @@ impl Servers<'_> {
             return Job::as_written(self.candidates, seed);
         }
 
-        let most = TURNS_MAX.min(self.runs.saturating_add(self.runs_of_earlier_hunts as usize));
-        let count = if self.aim.is_some() { TURNS_MAX } else { 1 + draws.below(most as u64) as usize };
+        let most = DISTURBANCES_MAX.min(self.runs.saturating_add(self.runs_of_earlier_hunts as usize));
+        let count = if self.aim.is_some() { DISTURBANCES_MAX } else { 1 + draws.below(most as u64) as usize };
 
         // The user has fitted the workload to the servers, so first tries keep it.
         let guest = self.next_guest();
@@ -71,21 +71,21 @@ impl Servers<'_> {
 
         // A wrong fix can fail only after long work. The restart shows what an old server has stored.
         let is_aging = self.aim.is_some() && self.roles.has_failpoints && self.runs % AGING_ONE_IN == FIRST_AGING;
-        let restart = Wish::Episode { steps: vec![RESTART], form: Form::Plain, strikes: false };
-        let wishes = match guest {
-            None if is_aging => repeat_n(Wish::Age, count).chain([restart]).collect(),
-            None => self.wishes(basic, count, &cluster, draws),
+        let restart = Goal::Episode { steps: vec![RESTART], form: Form::Plain, strikes: false };
+        let goals = match guest {
+            None if is_aging => repeat_n(Goal::Age, count).chain([restart]).collect(),
+            None => self.goals(basic, count, &cluster, draws),
             Some(_) if !self.roles.has_failpoints || draws.below(2) == 0 => Vec::new(),
-            Some(_) => (0..count).map(|_| pick(&[Wish::Stall, Wish::Stall, Wish::Pair], draws)).collect(),
+            Some(_) => (0..count).map(|_| pick(&[Goal::Stall, Goal::Stall, Goal::Pair], draws)).collect(),
         };
 
-        // The stored failure keeps its own workload, but not the luck of its start.
+        // The stored failure keeps its own workload, but not the seed of its start.
         let is_plain = guest.is_some() && self.aim.is_some();
         let has_own_start = is_plain && self.candidates[0].swarm.declared().file.config.contains_key("boot_seed");
         let boot_seed = (cluster.shares_boots || has_own_start).then_some(self.boot_seed);
 
         // A wrong fix can raise a limit, which a longer run still reaches.
-        if let Some(own) = guest.filter(|_| is_plain && wishes.is_empty()) {
+        if let Some(own) = guest.filter(|_| is_plain && goals.is_empty()) {
             let length = self.candidates[own].swarm.declared().file.run.length * pick(&LENGTHS_OF_STORED, draws);
             let mutation = Some(Mutation { length: Some(length), ..Mutation::default() });
             return Job { mutation, boot_seed, is_plain, ..Job::new(own, seed) };
@@ -99,13 +99,13 @@ impl Servers<'_> {
         Job {
             mutation: Some(Mutation { reads_from, crowding, ..Mutation::default() }),
             boot_seed,
-            order: Some(Order { wishes, cluster, share, luck: draws.next_word() }),
+            order: Some(Order { goals, cluster, share, seed: draws.next_word() }),
             is_plain,
             ..Job::new(guest.unwrap_or(self.roles.short), seed)
         }
     }
 
-    /// The faults of the scenario take turns with the plans.
+    /// The faults of the scenario take disturbances with the plans.
     fn next_guest(&mut self) -> Option<usize> {
         let one_in = match self.aim {
             Some(aim) if aim.focus.is_anywhere() => STORED_ONE_IN / 2,
@@ -115,21 +115,22 @@ impl Servers<'_> {
         if !self.runs.is_multiple_of(one_in) {
             return None;
         }
-        let is_turn_of_plan = (self.runs / one_in).is_multiple_of(2) && !self.plans.is_empty();
-        self.roles.own.filter(|_| !is_turn_of_plan).or_else(|| {
+        let is_disturbance_of_plan = (self.runs / one_in).is_multiple_of(2) && !self.plans.is_empty();
+        self.roles.own.filter(|_| !is_disturbance_of_plan).or_else(|| {
             let plan = self.plans.pop_front()?;
             self.plans.push_back(plan);
             Some(plan)
         })
     }
 
-    /// Draws the turns of a run. An episode comes first, because a strike would end the connections and the memories
-    /// that the servers have had since their first start. It takes as long as many strikes, so few others follow.
-    fn wishes(&self, basic: Option<Vec<Step>>, count: usize, cluster: &Cluster, draws: &mut Stream) -> Vec<Wish> {
+    /// Draws the disturbances of a run. An episode comes first, because a strike would end the connections and the
+    /// memories that the servers have had since their first start. It takes as long as many strikes, so few others
+    /// follow.
+    fn goals(&self, basic: Option<Vec<Step>>, count: usize, cluster: &Cluster, draws: &mut Stream) -> Vec<Goal> {
         let strikes = self.roles.has_failpoints;
         let is_first_start_due = !cluster.spares_first_start
             && (self.corpus.has_untried_pairs(Stake::Nothing, cluster) || draws.below(RUNS_PER_BOOT as u64) == 0);
-        let mut wishes = Vec::from_iter((strikes && is_first_start_due).then_some(Wish::FirstStart));
+        let mut goals = Vec::from_iter((strikes && is_first_start_due).then_some(Goal::FirstStart));
 
         // One try often misses what an episode can show. Those that have led to rare places deserve the most.
         let ways =
@@ -140,27 +141,27 @@ impl Servers<'_> {
                 1 => pick(&cluster.first_episodes(), draws),
                 _ => cluster.random_episode(draws),
             };
-            Wish::Episode { steps, form: Form::Varied, strikes: strikes && draws.below(2) == 0 }
+            Goal::Episode { steps, form: Form::Varied, strikes: strikes && draws.below(2) == 0 }
         };
-        wishes.push(match basic {
-            Some(steps) => Wish::Episode { steps, form: Form::Plain, strikes: false },
+        goals.push(match basic {
+            Some(steps) => Goal::Episode { steps, form: Form::Plain, strikes: false },
             // Some places come only once, with the first writes.
-            None if strikes && draws.below(EARLY_PAIR_ONE_IN) == 0 => Wish::Pair,
+            None if strikes && draws.below(EARLY_PAIR_ONE_IN) == 0 => Goal::Pair,
             None => episode(draws),
         });
 
         let has_untried_pairs = self.corpus.has_untried_pairs(Stake::Data, cluster);
         for _ in 1..count {
             match draws.below(8) {
-                0 => wishes.push(episode(draws)),
+                0 => goals.push(episode(draws)),
                 _ if !strikes => {}
-                1 if !has_untried_pairs || self.aim.is_some() => wishes.push(episode(draws)),
+                1 if !has_untried_pairs || self.aim.is_some() => goals.push(episode(draws)),
                 // A single node has no other races than those of its threads.
-                2 if !has_untried_pairs || cluster.nodes == 1 => wishes.extend(repeat_n(Wish::Stall, STALLS_IN_A_ROW)),
-                3 => wishes.extend(repeat_n(Wish::Stall, STALLS_IN_A_ROW)),
-                _ => wishes.push(Wish::Pair),
+                2 if !has_untried_pairs || cluster.nodes == 1 => goals.extend(repeat_n(Goal::Stall, STALLS_IN_A_ROW)),
+                3 => goals.extend(repeat_n(Goal::Stall, STALLS_IN_A_ROW)),
+                _ => goals.push(Goal::Pair),
             }
         }
-        wishes
+        goals
     }
 }

@@ -145,7 +145,7 @@ struct Timed {
 impl Cluster {
     /// Returns the episodes that a hunt tries before it draws any.
     pub fn first_episodes(&self) -> Vec<Vec<Step>> {
-        let restart = |on: Whom, turn: usize| match turn % 3 {
+        let restart = |on: Whom, disturbance: usize| match disturbance % 3 {
             0 => step(Restart, if on == One { Others } else { Follower }, During),
             1 => step(Restart, on, During),
             _ => step(Restart, on, After),

@@ -1,11 +1,11 @@
 //! A strike, and the steps after it that make its damage matter. Healthy peers would repair it, and the server itself
 //! would soon write the data again.
 
-use super::{Game, Open};
+use super::{Open, State};
 use crate::hunt::servers::cluster::{AT_ONCE, BRIEF, CATCH_UP, LONG, MEDIUM};
+use crate::hunt::servers::disturbance::{Change, PlannedStrike};
 use crate::hunt::servers::faults::{PlaceFault, Position, Sequel};
 use crate::hunt::servers::steps::all_but;
-use crate::hunt::servers::turn::{Blow, Change};
 use crate::hunt::servers::watch::failpoint_at;
 use crate::hunt::servers::{MILLISECOND, in_millis, next_milli};
 use crate::hunt::strategy::pick;
@@ -24,7 +24,7 @@ const FORGOTTEN_ONE_IN: u64 = 6;
 
 #[derive(Clone)]
 pub enum Stage {
-    /// The turn waits for a call.
+    /// The disturbance waits for a call.
     Waits,
     /// A failpoint strikes as soon as its call is complete, and then lasts for this time.
     Armed(Nanos),
@@ -49,7 +49,7 @@ pub struct Restart {
 
 #[derive(Clone, Copy)]
 enum Calls {
-    /// The blow strikes at the next sync of its node, or at the call after so many.
+    /// The strike strikes at the next sync of its node, or at the call after so many.
     NextSync,
     Later(u64),
     /// It strikes at the first call after this number of acknowledged writes.
@@ -78,7 +78,7 @@ fn cut(target: Target, from: Nanos, until: Nanos) -> Fault {
     Fault::from(Partition::new(Shape::Isolate(target))).at(from).lasting(until - from)
 }
 
-impl Game {
+impl State {
     /// Cuts off as many followers as a majority can spare. Also returns the time by which they have missed writes.
     pub(super) fn begin_lag(&mut self, first: Nanos, draws: &mut Stream) -> (Option<Lag>, Nanos) {
         let mut nodes = Vec::from_iter(NodeId::all(self.cluster.nodes).filter(|it| Some(*it) != self.watch.leader));
@@ -112,10 +112,15 @@ impl Game {
         Some(end)
     }
 
-    /// Begins a blow at the latest call. Returns its failpoint, unless that belongs to another call.
-    pub(super) fn deal(&mut self, open: &mut Open, blow: Blow, observed: &Observed) -> Option<Fault> {
-        let (Blow { fault, change, .. }, call) = (blow.clone(), blow.call.clone());
-        open.turn.blows.push(blow);
+    /// Begins a strike at the latest call. Returns its failpoint, unless that belongs to another call.
+    pub(super) fn begin_strike(
+        &mut self,
+        open: &mut Open,
+        strike: PlannedStrike,
+        observed: &Observed,
+    ) -> Option<Fault> {
+        let (PlannedStrike { fault, change, .. }, call) = (strike.clone(), strike.call.clone());
+        open.disturbance.strikes.push(strike);
 
         let calls = match fault.position {
             _ if change == Some(Change::NoError) => {
@@ -133,9 +138,9 @@ impl Game {
         None
     }
 
-    /// Returns the failpoint for the latest call, if a blow goes on there.
+    /// Returns the failpoint for the latest call, if a strike goes on there.
     pub(super) fn follow(&mut self, open: &mut Open, observed: &Observed) -> Option<Fault> {
-        let (call, fault) = (observed.calls.last()?, open.turn.blows.last()?.fault);
+        let (call, fault) = (observed.calls.last()?, open.disturbance.strikes.last()?.fault);
         let Stage::Awaits(Restart { node, calls: Some(calls), .. }) = &mut open.stage else { return None };
         match calls {
             _ if call.node != *node => None,
@@ -161,14 +166,14 @@ impl Game {
     }
 
     fn arm(&mut self, open: &mut Open, observed: &Observed, fault: PlaceFault, side: Side) -> Fault {
-        let Game { cluster, watch, .. } = &*self;
+        let State { cluster, watch, .. } = &*self;
         let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, &mut open.draws));
         let few_writes = watch.few_writes(cluster);
         let lengths = match (fault.action, fault.sequel) {
             (Kill | Crash | CrashAll, _) if cluster.nodes == 1 => [MILLISECOND; 4],
             (Kill | Crash | CrashAll, _) => [MILLISECOND, MILLISECOND, brief, pick(&[brief, medium], &mut open.draws)],
             (Stall, Sequel::PromptLoss) => [few_writes; 4],
-            (Stall, Sequel::Usual) if open.turn.blows.last().is_some_and(|blow| blow.pair.is_some()) => {
+            (Stall, Sequel::Usual) if open.disturbance.strikes.last().is_some_and(|strike| strike.pair.is_some()) => {
                 [brief, medium, medium, long]
             }
             (Stall, _) => [few_writes, few_writes * 2, brief, cluster.timeout.max(few_writes)],
@@ -206,9 +211,9 @@ impl Game {
 
     pub(super) fn on_struck(&mut self, open: &mut Open, Strike { call, action, .. }: &Strike, now: Nanos) {
         // The user's failpoints strike too, and so do further errors.
-        let (Stage::Armed(length), Some(blow)) = (&open.stage, open.turn.blows.last()) else { return };
-        let (length, fault) = (*length, blow.fault);
-        if call.node != blow.call.node {
+        let (Stage::Armed(length), Some(strike)) = (&open.stage, open.disturbance.strikes.last()) else { return };
+        let (length, fault) = (*length, strike.fault);
+        if call.node != strike.call.node {
             return;
         }
 
@@ -262,19 +267,21 @@ impl Game {
                 Restart { calls, ..restart(pick(&[medium, medium, long], draws)) }
             }
             _ if call.place.call == CallKind::Read => {
-                let calls =
-                    open.turn.has_error().then_some(Calls::Reads(place, pick(&[READ_ERRORS, READ_ERRORS, 0], draws)));
+                let calls = open
+                    .disturbance
+                    .has_error()
+                    .then_some(Calls::Reads(place, pick(&[READ_ERRORS, READ_ERRORS, 0], draws)));
                 Restart { cuts_power: false, calls, ..restart(few_writes * 2) }
             }
             _ => {
-                let may_forget = open.turn.steps.is_empty() && draws.below(FORGOTTEN_ONE_IN) == 0;
+                let may_forget = open.disturbance.steps.is_empty() && draws.below(FORGOTTEN_ONE_IN) == 0;
                 Restart {
                     cuts_power: is_sync && !may_forget,
                     ..restart(pick(&[at_once, few_writes, few_writes], draws))
                 }
             }
         };
-        if is_sync && !restart.cuts_power && open.turn.has_error() {
+        if is_sync && !restart.cuts_power && open.disturbance.has_error() {
             (self.cluster.is_durable, self.forgotten_sync) = (false, self.forgotten_sync.or(Some(call.time)));
         }
         restart

@@ -1,4 +1,4 @@
-//! A *turn* is one disturbance of a cluster that serves: perhaps an episode or lagging nodes, and up to three strikes.
+//! A *disturbance* of a cluster that serves is perhaps an episode or lagging nodes, and up to three strikes.
 
 use super::cluster::{CATCH_UP, Cluster, TIMEOUTS_MAX};
 use super::corpus::{Pair, Stake};
@@ -17,27 +17,27 @@ use std::ops::Range;
 
 /// The second and the third strike hit the recovery. Few failures need more: see `steps`.
 pub const STRIKES_MAX: usize = 3;
-/// Nodes lag in one of this many turns whose pair does not need that.
+/// Nodes lag in one of this many disturbances whose pair does not need that.
 const LAGS_ONE_IN: u64 = 6;
 /// A stall goes to one of the places among so many of the latest calls.
 const RECENT_CALLS: usize = 200;
-/// One of this many stalls ends with a restart, and as many do not hold up the next turn.
+/// One of this many stalls ends with a restart, and as many do not hold up the next disturbance.
 const SPECIAL_STALL_ONE_IN: u64 = 4;
-/// A turn waits twice as long after each miss, but only so often.
+/// A disturbance waits twice as long after each miss, but only so often.
 const DOUBLINGS_MAX: u32 = 4;
 
-/// What a turn has done. That is enough to do the same at another time.
+/// What a disturbance has done. That is enough to do the same at another time.
 #[derive(Clone, Default)]
-pub struct Turn {
+pub struct Disturbance {
     pub steps: Vec<Step>,
     pub form: Form,
     /// Whether some nodes lag, and then form the only majority with the struck one.
     pub lags: bool,
-    /// Whether the next turn begins while its stall lasts.
+    /// Whether the next disturbance begins while its stall lasts.
     pub is_hasty: bool,
     /// The seed of its times and its nodes.
-    pub luck: u64,
-    pub blows: Vec<Blow>,
+    pub seed: u64,
+    pub strikes: Vec<PlannedStrike>,
     /// The pair for which it has waited in vain.
     pub missed: Option<Pair>,
     pub time: Range<Nanos>,
@@ -47,7 +47,7 @@ pub struct Turn {
 
 /// A strike, or the call from which it has counted.
 #[derive(Clone)]
-pub struct Blow {
+pub struct PlannedStrike {
     pub call: ObservedCall,
     /// That of the call among all of the run.
     pub index: usize,
@@ -57,7 +57,7 @@ pub struct Blow {
     pub change: Option<Change>,
 }
 
-/// How a control run changes a blow.
+/// How a control run changes a strike.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Change {
     /// The call succeeds, and only the rest follows.
@@ -66,23 +66,24 @@ pub enum Change {
     Elsewhere,
 }
 
-impl Turn {
-    /// Returns the steps that would lead to a call of this turn.
+impl Disturbance {
+    /// Returns the steps that would lead to a call of this disturbance.
     pub fn way_to(&self, index: usize) -> Vec<Step> {
-        let has_restarted = |blow: &Blow| {
-            blow.index < index && (!matches!(blow.fault.action, Stall | Pause) || blow.fault.sequel != Sequel::Usual)
+        let has_restarted = |strike: &PlannedStrike| {
+            strike.index < index
+                && (!matches!(strike.fault.action, Stall | Pause) || strike.fault.sequel != Sequel::Usual)
         };
-        self.steps.iter().copied().chain(self.blows.iter().any(has_restarted).then_some(RESTART)).collect()
+        self.steps.iter().copied().chain(self.strikes.iter().any(has_restarted).then_some(RESTART)).collect()
     }
 
     pub fn has_error(&self) -> bool {
-        self.blows.iter().any(|blow| blow.fault.action == Error && blow.change.is_none())
+        self.strikes.iter().any(|strike| strike.fault.action == Error && strike.change.is_none())
     }
 }
 
-/// What a hunt wants from a turn.
+/// What a hunt wants from a disturbance.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wish {
+pub enum Goal {
     /// The most urgent pair that the run reaches.
     Pair,
     /// The same in the first start.
@@ -95,9 +96,9 @@ pub enum Wish {
     Episode { steps: Vec<Step>, form: Form, strikes: bool },
 }
 
-/// The calls for which a turn waits.
+/// The calls for which a disturbance waits.
 #[derive(Clone)]
-pub enum Quarry {
+pub enum Awaited {
     Nothing,
     /// The first level applies at once. If `step` is set, each later one applies that much later than the one before.
     Listed {
@@ -107,62 +108,65 @@ pub enum Quarry {
     },
     Stall(PlaceId, PlaceFault),
     OutOfRoutine,
-    Again(VecDeque<Blow>),
+    Again(VecDeque<PlannedStrike>),
 }
 
-/// What a wish is turned into a turn with.
+/// The state of a run, from which a goal becomes a disturbance.
 pub struct Moment<'a> {
     pub cluster: &'a Cluster,
     pub watch: &'a Watch,
     pub observed: &'a Observed,
     /// Whether the run has other faults. Further cuts and errors could then break what servers may assume.
-    pub is_guest: bool,
+    pub has_other_faults: bool,
 }
 
-impl Wish {
-    pub fn plan(self, list: &List, moment: &Moment, draws: &mut Stream) -> (Turn, Quarry) {
-        let mut turn = Turn { luck: draws.next_word(), ..Turn::default() };
-        let quarry = match self {
-            Wish::Stall => stall(&mut turn, list, moment, draws),
-            Wish::Age => Quarry::OutOfRoutine,
-            Wish::Episode { steps, form, strikes } => {
-                let quarry = if strikes { listed(&mut Turn::default(), list, moment, draws) } else { Quarry::Nothing };
-                (turn.steps, turn.form) = (steps, form);
-                quarry.without_patience()
+impl Goal {
+    pub fn plan(self, list: &List, moment: &Moment, draws: &mut Stream) -> (Disturbance, Awaited) {
+        let mut disturbance = Disturbance { seed: draws.next_word(), ..Disturbance::default() };
+        let awaited = match self {
+            Goal::Stall => stall(&mut disturbance, list, moment, draws),
+            Goal::Age => Awaited::OutOfRoutine,
+            Goal::Episode { steps, form, strikes } => {
+                let awaited =
+                    if strikes { listed(&mut Disturbance::default(), list, moment, draws) } else { Awaited::Nothing };
+                disturbance.steps = steps;
+                disturbance.form = form;
+                awaited.without_patience()
             }
-            Wish::FirstStart => listed(&mut Turn::default(), list, moment, draws).without_patience(),
-            Wish::Pair => listed(&mut turn, list, moment, draws),
+            Goal::FirstStart => listed(&mut Disturbance::default(), list, moment, draws).without_patience(),
+            Goal::Pair => listed(&mut disturbance, list, moment, draws),
         };
-        (turn, quarry)
+        (disturbance, awaited)
     }
 }
 
-/// Aims at one of the most urgent pairs, and gives the turn the episode and the lagging nodes that it needs.
-fn listed(turn: &mut Turn, list: &List, moment: &Moment, draws: &mut Stream) -> Quarry {
-    let Moment { cluster, watch, is_guest, .. } = *moment;
+/// Aims at one of the most urgent pairs, and gives the disturbance the episode and the lagging nodes that it needs.
+fn listed(disturbance: &mut Disturbance, list: &List, moment: &Moment, draws: &mut Stream) -> Awaited {
+    let Moment { cluster, watch, has_other_faults, .. } = *moment;
     if watch.stake() == Stake::Nothing && cluster.spares_first_start {
-        return Quarry::Nothing;
+        return Awaited::Nothing;
     }
     let ranking = list.ranking(watch.stake(), cluster, draws);
     let urgent = ranking.partition_point(|entry| entry.level < ranking[0].level + SPREAD_OF_URGENT);
     let first = &ranking[..urgent.min(MOST_URGENT)];
-    let Some(last) = first.last() else { return Quarry::Listed { aim: None, levels: vec![u32::MAX], step: None } };
+    let Some(last) = first.last() else { return Awaited::Listed { aim: None, levels: vec![u32::MAX], step: None } };
     let aim = pick(first, draws);
 
-    if !is_guest {
-        turn.steps = list.way_to(aim.pair.place, cluster);
-        let may_lag = cluster.can_lag() && turn.steps.is_empty() && aim.fault.suits_lag();
-        turn.lags = aim.fault.needs_lag(aim.call, cluster) || may_lag && draws.below(LAGS_ONE_IN) == 0;
+    if !has_other_faults {
+        disturbance.steps = list.way_to(aim.pair.place, cluster);
+        let may_lag = cluster.can_lag() && disturbance.steps.is_empty() && aim.fault.suits_lag();
+        disturbance.lags = aim.fault.needs_lag(aim.call, cluster) || may_lag && draws.below(LAGS_ONE_IN) == 0;
     }
 
     let ranks = std::iter::successors(Some(first.len() * 2), |rank| Some(rank * 2));
     let later = ranks.map_while(|rank| ranking.get(rank)).map(|entry| entry.level);
     let levels = [last.level].into_iter().chain(later).chain([u32::MAX]).collect();
     let step = Nanos((watch.few_writes(cluster).0 / 2) << aim.misses.min(DOUBLINGS_MAX));
-    Quarry::Listed { aim: Some(aim.pair).filter(|_| !is_guest), levels, step: Some(step) }
+    let aim = if has_other_faults { None } else { Some(aim.pair) };
+    Awaited::Listed { aim, levels, step: Some(step) }
 }
 
-fn stall(turn: &mut Turn, list: &List, moment: &Moment, draws: &mut Stream) -> Quarry {
+fn stall(disturbance: &mut Disturbance, list: &List, moment: &Moment, draws: &mut Stream) -> Awaited {
     let recent = moment.observed.calls.iter().rev().take(RECENT_CALLS);
     let serving = recent.filter(|call| call.time >= moment.watch.ready_at);
     let places = SortedMap::from_iter(serving.map(|call| (call.place.id, &*call.place)));
@@ -171,33 +175,34 @@ fn stall(turn: &mut Turn, list: &List, moment: &Moment, draws: &mut Stream) -> Q
     let weighted = places.values().flat_map(|place| std::iter::repeat_n(*place, 1 + usize::from(list.is_near(place))));
     let weighted = Vec::from_iter(weighted);
     if weighted.is_empty() {
-        return Quarry::Nothing;
+        return Awaited::Nothing;
     }
 
-    let (place, kind) = (pick(&weighted, draws), draws.below(SPECIAL_STALL_ONE_IN));
-    let may_restart = Class::of(place.call).changes_disk() && !moment.is_guest;
+    let place = pick(&weighted, draws);
+    let kind = draws.below(SPECIAL_STALL_ONE_IN);
+    let may_restart = Class::of(place.call).changes_disk() && !moment.has_other_faults;
     let sequel = if kind == 0 && may_restart { Sequel::Restart } else { Sequel::Usual };
     // The other nodes of a cluster go on anyway.
-    turn.is_hasty = kind == 1 || kind > 1 && moment.cluster.nodes > 1 && draws.below(SPECIAL_STALL_ONE_IN) != 0;
-    Quarry::Stall(place.id, PlaceFault { sequel, ..fault(Stall, pick(&[Before, After], draws)) })
+    disturbance.is_hasty = kind == 1 || kind > 1 && moment.cluster.nodes > 1 && draws.below(SPECIAL_STALL_ONE_IN) != 0;
+    Awaited::Stall(place.id, PlaceFault { sequel, ..fault(Stall, pick(&[Before, After], draws)) })
 }
 
-impl Quarry {
-    fn without_patience(self) -> Quarry {
+impl Awaited {
+    fn without_patience(self) -> Awaited {
         match self {
-            Quarry::Listed { levels, .. } => Quarry::Listed { aim: None, levels, step: None },
+            Awaited::Listed { levels, .. } => Awaited::Listed { aim: None, levels, step: None },
             other => other,
         }
     }
 
-    /// Returns how long a turn waits for its first strike, once its episode is over.
+    /// Returns how long a disturbance waits for its first strike, once its episode is over.
     pub fn patience(&self, cluster: &Cluster) -> Nanos {
         match self {
-            Quarry::Nothing | Quarry::Listed { step: None, .. } => Nanos::ZERO,
-            Quarry::Listed { levels, step: Some(step), .. } => *step * levels.len() as u64 + cluster.timeout,
-            Quarry::Stall(..) => cluster.timeout,
-            Quarry::OutOfRoutine => cluster.timeout * TIMEOUTS_MAX,
-            Quarry::Again(_) => cluster.aftermath(),
+            Awaited::Nothing | Awaited::Listed { step: None, .. } => Nanos::ZERO,
+            Awaited::Listed { levels, step: Some(step), .. } => *step * levels.len() as u64 + cluster.timeout,
+            Awaited::Stall(..) => cluster.timeout,
+            Awaited::OutOfRoutine => cluster.timeout * TIMEOUTS_MAX,
+            Awaited::Again(_) => cluster.aftermath(),
         }
     }
 }
@@ -207,10 +212,11 @@ pub fn catch_up(cluster: &Cluster, draws: &mut Stream) -> Nanos {
     if cluster.nodes == 1 { Nanos::ZERO } else { cluster.timeout + cluster.time(CATCH_UP, draws) }
 }
 
-impl Blow {
+impl PlannedStrike {
     /// Returns whether a call of another run can take the place of this one. `has_same_past` asks for the very call.
     pub fn fits(&self, observed: &Observed, watch: &Watch, has_same_past: bool) -> bool {
-        let (call, own) = (&observed.calls[observed.calls.len() - 1], &self.call);
+        let call = observed.calls.last().expect("a call has just been made");
+        let own = &self.call;
         let is_in_role = match has_same_past {
             true => call.node == own.node && observed.calls.len() > self.index,
             false => watch.down.contains(&call.node) || (watch.leader == Some(call.node)) == self.has_led,
