@@ -74,10 +74,11 @@ fn a_visitor_pastes_a_script_reloads_finds_its_bug_shares_it_and_repairs_it() {
         if size == DESK {
             other.wait_for(IS_DONE);
             assert!(
-                other.text("#editor-result").contains("verdict    pass\nexercised  "),
+                other.text("#editor-result").contains("verdict    pass\n           The hunt found no failure"),
                 "{}",
                 other.text("#editor-result")
             );
+            assert!(other.text("#editor-result").contains("\nexercised  "));
         } else {
             other.click("#editor .stop");
             assert_eq!((other.text("#editor .problem").contains("stopped"), other.code()), (true, right.clone()));

@@ -44,8 +44,8 @@ pub mod spec {
     #[doc(hidden)]
     pub use splitbrain_core::spec::judged;
     pub use splitbrain_core::spec::{
-        echo, escape, family, field, history, history_check, measure, names, oracle, pattern, picture, scoped,
-        sometimes, story,
+        echo, escape, evidence, family, field, history, history_check, measure, names, oracle, pattern, picture,
+        scoped, sometimes, story,
     };
     pub use splitbrain_families::{atomic_commit, consensus, quorum_core, replicated_log, store, version_vector};
 }

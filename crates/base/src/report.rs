@@ -12,7 +12,7 @@ pub mod cause {
 
 /// Selects the steps of a trace that could have caused a violation.
 ///
-/// [`splitbrain_report::explain::happened_before`](mod@splitbrain_report::explain::happened_before) has the details.
+/// [`splitbrain_explain::happened_before`](mod@splitbrain_explain::happened_before) has the details.
 pub mod causes {
     pub use crate::v1::trace_reports::causes::{causes, explanation, story};
 }
@@ -129,13 +129,13 @@ pub mod run {
 /// Selects parts of a trace.
 pub mod selection {
     pub use crate::v1::trace_reports::selection::Selection;
-    pub use splitbrain_report::explain::selection::Place;
+    pub use splitbrain_report::text::selection::Place;
 }
 
 /// Reports the result of `shrink`.
 pub mod shrunk {
     pub use crate::v1::trace_reports::shrunk::{size, story, story_of, timeline};
-    pub use splitbrain_report::text::schedule::{aliases, parts};
+    pub use splitbrain_report::text::schedule::aliases;
 }
 
 /// Reports a sweep over many seeds as text.
@@ -159,7 +159,7 @@ pub mod twice {
 /// Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 pub mod why {
     pub use crate::v1::trace_reports::why::Explanation;
-    pub use splitbrain_report::explain::explanation::BUDGET;
+    pub use splitbrain_explain::explanation::BUDGET;
 }
 
 /// Reads the file of a history and chooses its checker, as `check` does.

@@ -13,7 +13,7 @@ pub(crate) use scenario::{Changes, OneRun, Permission, Planted, ScenarioArgs, Se
 pub(crate) use search::{
     BugsArgs, CauseArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
 };
-use splitbrain_report::explain::selection::Place;
+use splitbrain_report::text::selection::Place;
 pub(crate) use spread::{JobFile, MergeArgs, Share, Spread};
 use std::path::PathBuf;
 

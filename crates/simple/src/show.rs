@@ -40,8 +40,9 @@ pub(crate) fn show(shown: &Shown, failure: &mut Failure) {
 /// Describes the steps with the states that they lead to. A run that is not a schedule loses its repetitions.
 #[cfg(feature = "pages")]
 fn steps(Shown { ready, finished, .. }: &Shown, recording: &Recording, failure: &Failure) -> Vec<String> {
-    use splitbrain_report::explain::explanation::Explanation;
+    use splitbrain_explain::explanation::Explanation;
     use splitbrain_report::text::schedule::{story, story_of};
+    use splitbrain_report::text::steps::about_cycle;
 
     let file = &ready.scenario().file;
     if file.schedule.is_some() {
@@ -50,7 +51,7 @@ fn steps(Shown { ready, finished, .. }: &Shown, recording: &Recording, failure: 
     let explanation = Explanation::by_condensing(finished, recording, &failure.kind.to_string());
     let mut lines = story_of(&explanation.lines(recording), file.nodes);
     if let Some(cycle) = explanation.lines_of_cycle(recording) {
-        lines.push(format!("      {}", explanation.about_cycle()));
+        lines.push(format!("      {}", about_cycle(&explanation)));
         lines.extend(story_of(&cycle, file.nodes));
     }
     lines

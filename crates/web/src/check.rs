@@ -2,9 +2,12 @@
 
 use crate::{check_size, entries, in_words, on_progress, on_status, read};
 use serde_json::{Value, json};
+use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_explain::smallest::{Failing, Shrunk};
 use splitbrain_registry::{Entry, find};
-use splitbrain_report::explain::smallest::{Failing, Shrunk, concise};
-use splitbrain_report::text::hunt::verdict;
+use splitbrain_report::files::smallest::concise;
+use splitbrain_report::text::hunt::{text, verdict};
+use splitbrain_report::text::smallest;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{Candidate, Hunt, Method, candidates, hunt};
 use std::sync::atomic::AtomicBool;
@@ -28,7 +31,7 @@ pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String>
     let failures: Vec<Value> = serde_json::from_str(failures).unwrap_or_default();
     on_status("repeating the last failure");
     if let Some((failing, first_line)) = repeat(entry, &scenario, &failures) {
-        let shrunk = failing.shrink(true, &mut |line| on_status(line));
+        let shrunk = failing.shrink(true, &mut |stage| on_status(&smallest::progress(stage)));
         return Ok(failure(&scenario, &shrunk, first_line));
     }
 
@@ -37,9 +40,9 @@ pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String>
     let method = Method { first: true };
     let progress = |hunt: &Hunt| on_progress(hunt.count as f64, SEEDS.count() as f64);
     let hunt = hunt(&candidates, SEEDS, method, &AtomicBool::new(false), progress);
-    let Some(found) = hunt.found.first() else { return Ok(no_failure(&scenario, &candidates, &hunt, gone)) };
+    let Some(found) = hunt.found.first() else { return Ok(no_failure(entry, &scenario, &candidates, &hunt, gone)) };
 
-    let shrunk = Shrunk::of_hunt(entry, &candidates, found, &mut |line| on_status(line));
+    let shrunk = Shrunk::of_hunt(entry, &candidates, found, &mut |stage| on_status(&smallest::progress(stage)));
     let shrunk = shrunk.ok_or_else(|| format!("seed {} failed only once: {}", found.seed, found.evidence))?;
     Ok(failure(&scenario, &shrunk, &format!("{gone}Run {} fails.", found.after)))
 }
@@ -81,22 +84,22 @@ fn again<'e>(entry: &'e Entry, now: &Scenario, mut file: Value) -> Option<Failin
 }
 
 fn failure(scenario: &Scenario, shrunk: &Shrunk, first_line: &str) -> String {
-    let (mut small, original) = (concise(scenario, shrunk), shrunk.original());
+    let mut small = concise(scenario, shrunk);
     // The page and the command should say that it fails, and not that this is expected.
     small["expect"].as_object_mut().map(|expect| expect.remove("violates"));
-    let verdict = if shrunk.expectations().violates.is_none() { VerdictKind::Stalled } else { VerdictKind::Violated };
-    let report = format!("{first_line}\n{}", shrunk.text(false));
-    let failures = json!([small, original.file.to_json().unwrap_or_default()]).to_string();
+    let verdict = if shrunk.file().expect.violates.is_none() { VerdictKind::Stalled } else { VerdictKind::Violated };
+    let report = format!("{first_line}\n{}", smallest::text(shrunk, false));
+    let failures = json!([small, shrunk.original.file.to_json().unwrap_or_default()]).to_string();
     json!({ "verdict": verdict, "report": report, "scenario": small.to_string(), "failures": failures }).to_string()
 }
 
-fn no_failure(scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt, first_line: &str) -> String {
-    let verdict = verdict(scenario, hunt);
-    let mut lines = vec![format!("{first_line}No failure in {} seeds.", hunt.count), format!("verdict    {verdict}")];
-    lines.extend(hunt.undecided.iter().map(|undecided| format!("seen       {}", undecided.why)));
-    lines.extend(hunt.missing().iter().map(|reason| format!("missing    {reason}")));
-    lines.extend(hunt.review.doubts.iter().map(|doubt| format!("warning    {doubt}")));
-    lines.extend(hunt.extent(candidates));
-    lines.extend(hunt.review.untested.iter().map(|what| format!("untested   {what}")));
-    json!({ "verdict": verdict, "report": lines.join("\n") }).to_string()
+fn no_failure(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt, first_line: &str) -> String {
+    let mut lines = Vec::new();
+    if !first_line.is_empty() {
+        lines.push(first_line.trim_end().to_owned());
+    }
+    lines.push(text(entry, scenario, candidates, (hunt, &[]), (false, false), None).trim_end().to_owned());
+    // The command prints these to its standard error.
+    lines.extend(hunt.review.doubts.iter().map(|doubt| Sheet::line("warning", doubt)));
+    json!({ "verdict": verdict(scenario, hunt), "report": lines.join("\n") }).to_string()
 }

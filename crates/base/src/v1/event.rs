@@ -4,6 +4,7 @@ use super::convert::{Released, convert_enum, convert_struct};
 use serde::{Serialize, Serializer};
 use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::cluster::disk::Loss;
 use splitbrain_engine::faults::crash_point::CrashPoint;
 use splitbrain_engine::observe::trace::{self as inner, FaultNote, MessageName, Sent};
@@ -199,7 +200,7 @@ pub enum TraceEvent {
         /// The name of the check.
         invariant: &'static str,
         /// The evidence.
-        evidence: String,
+        evidence: Evidence,
     },
     /// Complete step: the disk of a node that is down was replaced by an empty one.
     DiskEmptied,

@@ -247,7 +247,7 @@ pub mod failure {
 
     convert_struct!(FailureFile = inner::files::failure::FailureFile {
         engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario;
-        ; struck, host, cause, control, hunted, accepted
+        ; kind, struck, host, cause, control, hunted, accepted
     });
 
     impl FailureFile {

@@ -7,6 +7,7 @@ use super::recording::Recording;
 use super::runnable::{Replay, Runnable};
 use super::scenario::ScenarioFile;
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_search::shrink::{self as inner, Fails, Part, Reason, Remaining};
 use std::sync::atomic::AtomicBool;
@@ -30,7 +31,7 @@ pub struct Failure {
     /// The reason of the failure.
     pub reason: Reason,
     /// What was observed.
-    pub evidence: String,
+    pub evidence: Evidence,
     /// Whether the nodes run an external program, whose runs are slow.
     pub is_external: bool,
 }

@@ -78,19 +78,19 @@ pub mod causes {
     /// everywhere explains nothing, so the rarest names come first. Crashes, partitions and changes of roles between
     /// these steps belong to the story too. Returns no lines if nothing is violated.
     pub fn story(recording: &Recording) -> Vec<usize> {
-        inner::explain::happened_before::story(&recording.to_inner())
+        splitbrain_explain::happened_before::story(&recording.to_inner())
     }
 
     /// Returns all lines of the steps that explain the violation, in order. Returns `None` if nothing is violated.
     pub fn explanation(recording: &Recording) -> Option<Vec<&Line>> {
         let copy = recording.to_inner();
-        Some(originals(&recording.lines, &copy.lines, inner::explain::happened_before::explanation(&copy)?))
+        Some(originals(&recording.lines, &copy.lines, splitbrain_explain::happened_before::explanation(&copy)?))
     }
 
     /// Returns the lines of the trace that could have caused the violation, in order. Returns `None` if there is none.
     pub fn causes(recording: &Recording) -> Option<Vec<&Line>> {
         let copy = recording.to_inner();
-        Some(originals(&recording.lines, &copy.lines, inner::explain::happened_before::causes(&copy)?))
+        Some(originals(&recording.lines, &copy.lines, splitbrain_explain::happened_before::causes(&copy)?))
     }
 }
 
@@ -170,7 +170,7 @@ pub mod shrunk {
 
 pub mod selection {
     use super::*;
-    use inner::explain::selection::Place;
+    use inner::text::selection::Place;
 
     /// The lines of a trace to show. All conditions must be met. The default selects everything.
     #[derive(Clone, Debug, Default)]
@@ -193,7 +193,7 @@ pub mod selection {
         pub why: bool,
     }
 
-    convert_struct!(Selection = inner::explain::selection::Selection { nodes, about, from, until, last, facts, causes, why; });
+    convert_struct!(Selection = inner::text::selection::Selection { nodes, about, from, until, last, facts, causes, why; });
 
     impl Selection {
         /// Returns the selected lines, each with the line that begins its step.
@@ -223,7 +223,7 @@ pub mod why {
         pub cycle: Option<Vec<usize>>,
     }
 
-    convert_struct!(Explanation = inner::explain::explanation::Explanation { steps, cycle; });
+    convert_struct!(Explanation = splitbrain_explain::explanation::Explanation { steps, cycle; });
 
     impl Explanation {
         /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See `needed_steps`
@@ -235,7 +235,7 @@ pub mod why {
             interrupted: &AtomicBool,
             progress: &mut dyn FnMut(usize),
         ) -> Option<Self> {
-            Released::from_inner(inner::explain::explanation::Explanation::of(
+            Released::from_inner(splitbrain_explain::explanation::Explanation::of(
                 &Adapter::new(ready),
                 (seed, &finished.to_inner()),
                 budget,
@@ -246,7 +246,7 @@ pub mod why {
 
         /// Explains a failure of `check` that no schedule repeats, by leaving out the repetitions in the run.
         pub fn by_condensing(finished: &Finished, recording: &Recording, check: &str) -> Self {
-            Released::from_inner(inner::explain::explanation::Explanation::by_condensing(
+            Released::from_inner(splitbrain_explain::explanation::Explanation::by_condensing(
                 &finished.to_inner(),
                 &recording.to_inner(),
                 check,
@@ -267,7 +267,7 @@ pub mod why {
 
         /// Returns the sentence that introduces the cycle.
         pub fn about_cycle(&self) -> &'static str {
-            self.to_inner().about_cycle()
+            inner::text::steps::about_cycle(&self.to_inner())
         }
     }
 }

@@ -13,7 +13,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::explain::explanation::{BUDGET, Explanation};
+use splitbrain_explain::explanation::{BUDGET, Explanation};
 use splitbrain_report::text::run::command;
 use splitbrain_report::text::{likelihood as text, schedule, trace};
 use splitbrain_scenario::{Scenario, ScenarioFile};

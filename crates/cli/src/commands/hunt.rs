@@ -23,11 +23,12 @@ use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::run::interrupt;
+use splitbrain_explain::examined::Examined;
+use splitbrain_explain::smallest::Shrunk;
 use splitbrain_registry::Entry;
-use splitbrain_report::explain::examined::Examined;
-use splitbrain_report::explain::smallest::Shrunk;
 use splitbrain_report::text::hunt as text;
 use splitbrain_report::text::run::{command, quoted_path};
+use splitbrain_report::text::smallest;
 use splitbrain_results::jobs::Nightly;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind, plans};
 use splitbrain_search::hunt::{Candidate, Covered, EXPLORE, ForServers, Found, Hunt, Search, Stop};
@@ -253,7 +254,7 @@ fn report(
         let drawn = found.drawn.scenario();
         let shrunk = pool.install(|| {
             let mut progress = Progress::new(quiet);
-            Shrunk::of_hunt(entry, candidates, found, &mut |line| progress.say(line))
+            Shrunk::of_hunt(entry, candidates, found, &mut |stage| progress.say(&smallest::progress(stage)))
         });
         match (shrunk, &mut json) {
             (None, _) if !interrupt::is_set() => {
@@ -267,9 +268,9 @@ fn report(
                 written = out.into_iter().try_for_each(|file| write(drawn, &shrunk, file));
             }
             (Some(shrunk), None) if begins_with_hunt => {
-                show(drawn, &shrunk, &format!("\n{}", shrunk.sequel(args.verbose)), out)?
+                show(drawn, &shrunk, &format!("\n{}", smallest::sequel(&shrunk, args.verbose)), out)?
             }
-            (Some(shrunk), None) => show(drawn, &shrunk, &shrunk.text(false), out)?,
+            (Some(shrunk), None) => show(drawn, &shrunk, &smallest::text(&shrunk, false), out)?,
         }
         print(&joined(files))?;
     }

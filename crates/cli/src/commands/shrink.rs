@@ -10,8 +10,9 @@ use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::smallest::{as_json, claim_out, show, shrink, write};
 use crate::shared::workers::workers;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::explain::smallest::Failing;
+use splitbrain_explain::smallest::Failing;
 use splitbrain_report::text::run::command;
+use splitbrain_report::text::smallest;
 
 pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -32,12 +33,12 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     }
     let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
     let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;
-    set_aside::warn(&scenario.origin, &scenario.file.expect, shrunk.expectations(), "only the failure is kept");
+    set_aside::warn(&scenario.origin, &scenario.file.expect, &shrunk.file().expect, "only the failure is kept");
     if args.json {
         print_json(&as_json(&scenario, &shrunk))?;
         out.iter().try_for_each(|file| write(&scenario, &shrunk, file))?;
     } else {
-        show(&scenario, &shrunk, &shrunk.text(args.verbose), out.as_ref())?;
+        show(&scenario, &shrunk, &smallest::text(&shrunk, args.verbose), out.as_ref())?;
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
 }

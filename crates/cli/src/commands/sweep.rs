@@ -20,8 +20,9 @@ use junit::Junit;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::explain::smallest::Failing;
+use splitbrain_explain::smallest::Failing;
 use splitbrain_report::files::{json::ENGINE, measured};
+use splitbrain_report::text::smallest;
 use splitbrain_report::text::vocabulary::Vocabulary;
 use splitbrain_report::text::{compare, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
@@ -339,7 +340,7 @@ fn after(
         // A seed can also fail because nothing happened, which leaves nothing to shrink.
         if let Some(shrunk) = pool.install(|| Some(shrink(Failing::of(opened.entry, scenario, seed)?, true, quiet))) {
             print(&joined([String::new(), format!("shrunk from seed {seed}"), String::new()]))?;
-            show(scenario, &shrunk, &shrunk.text(args.verbose), None)?;
+            show(scenario, &shrunk, &smallest::text(&shrunk, args.verbose), None)?;
         }
     }
     Ok(())

@@ -17,13 +17,14 @@ use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::explain::explanation::{BUDGET, Explanation, abridged};
-use splitbrain_report::explain::lost_bytes::{Destruction, destructions};
-use splitbrain_report::explain::selection::Selection;
+use splitbrain_explain::explanation::{BUDGET, Explanation, abridged};
+use splitbrain_explain::lost_bytes::{Destruction, destructions};
 use splitbrain_report::files::export::{mermaid, perfetto, shiviz};
+use splitbrain_report::text::machines;
 use splitbrain_report::text::run::{command, conclusions, failure};
 use splitbrain_report::text::schedule::{aliases, other_names};
-use splitbrain_report::text::steps::Steps;
+use splitbrain_report::text::selection::Selection;
+use splitbrain_report::text::steps::{Steps, about_cycle};
 use splitbrain_report::text::vocabulary::Vocabulary;
 use splitbrain_report::text::{table::count, table::number, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
@@ -70,7 +71,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
             let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
             Shown {
                 lines: selection.among(recording, explanation.lines(recording)),
-                cycle: cycle.map(|lines| (explanation.about_cycle(), lines)),
+                cycle: cycle.map(|lines| (about_cycle(&explanation), lines)),
                 suspects: &suspects,
             }
         }
@@ -221,7 +222,8 @@ fn formatted(
                 text += &joined([format!("{} not shown", count(left_out as u64, "line"))]);
             }
             let calls = &finished.observations.places.calls;
-            text += &joined(shown.suspects.iter().map(|suspect| suspect.describe(&recording.lines, calls)));
+            text +=
+                &joined(shown.suspects.iter().map(|suspect| machines::destruction(suspect, &recording.lines, calls)));
             text += &joined(conclusions(&finished.verdict));
             for_people(&text)
         }

@@ -12,7 +12,7 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::explain::explanation::failed_check;
+use splitbrain_explain::explanation::failed_check;
 use splitbrain_report::page::{self, RunWriter};
 use splitbrain_report::text::run::{command, quoted_path};
 use splitbrain_report::text::table::number;

@@ -7,16 +7,18 @@ use crate::shared::write::{Destination, Format, claim, write_files};
 use serde_json::{Value, json};
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_report::explain::smallest::{Failing, Shrunk, concise};
+use splitbrain_explain::smallest::{Failing, Shrunk};
 use splitbrain_report::files::scenario::text;
+use splitbrain_report::files::smallest::{concise, summary};
 use splitbrain_report::text::run::{command, permission, program, quoted_path};
+use splitbrain_report::text::smallest;
 use splitbrain_scenario::Scenario;
 use std::path::{Path, PathBuf};
 
 /// Shrinks a run, and shows the progress on a terminal.
 pub(crate) fn shrink(failing: Failing, by_steps: bool, quiet: bool) -> Shrunk {
     let mut progress = Progress::new(quiet);
-    failing.shrink(by_steps, &mut |line| progress.say(line))
+    failing.shrink(by_steps, &mut |stage| progress.say(&smallest::progress(stage)))
 }
 
 /// Claims the file of `--out` for a shrunk run.
@@ -39,7 +41,7 @@ pub(crate) fn show(
     } else if let Err(why) = claim(&usual, Format::Shrunk).and_then(|file| write(scenario, shrunk, &file)) {
         // Nobody has asked for this file, so it must not change the exit code.
         warn_once(format!("{why}; --out chooses another file"));
-        return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.original().seed()))]));
+        return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.original.seed()))]));
     }
 
     let path = out.map_or(usual.as_path(), Destination::path);
@@ -55,7 +57,7 @@ pub(crate) fn show(
 /// Returns a path that depends on the content, so that one failure never replaces another.
 fn usual_path(scenario: &Scenario, shrunk: &Shrunk) -> PathBuf {
     let fingerprint = Digest::fingerprint(&json!(shrunk.file()).to_string()) as u32;
-    let name = format!("{}-{}", scenario.file.protocol, shrunk.check());
+    let name = format!("{}-{}", scenario.file.protocol, shrunk.failure.reason.check);
     let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
     Path::new("output/shrunk").join(format!("{name}-{fingerprint:08x}.json"))
 }
@@ -67,7 +69,7 @@ pub(crate) fn write(scenario: &Scenario, shrunk: &Shrunk, file: &Destination) ->
 
 /// Describes a shrunk run as JSON, with the scenario that repeats it.
 pub(crate) fn as_json(scenario: &Scenario, shrunk: &Shrunk) -> Value {
-    let mut json = shrunk.json();
+    let mut json = summary(shrunk);
     json["file"] = stamped(concise(scenario, shrunk));
     json
 }

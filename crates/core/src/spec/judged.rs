@@ -6,6 +6,7 @@
 #![expect(deprecated, reason = "former names refer to each other")]
 
 use crate::node::{Family, NodeId, Stream};
+use crate::spec::evidence::Evidence;
 use crate::spec::family::{FactRoles, FamilySpec};
 use crate::spec::history::{Event, History};
 use crate::spec::history_check::{Checked, HistoryCheck};
@@ -33,7 +34,7 @@ pub struct Moments {
 pub trait Ledger<F: Family>: Clone + Eq + Hash {
     fn new(nodes: u32) -> Self;
     fn observe(&mut self, seen: &Observed<F>, findings: &mut Findings);
-    fn at_rest(&self, _core: &[bool]) -> Result<(), String> {
+    fn at_rest(&self, _core: &[bool]) -> Result<(), Evidence> {
         Ok(())
     }
 }
@@ -46,7 +47,7 @@ impl<F: Family, O: Oracle<F>> Ledger<F> for O {
     fn observe(&mut self, seen: &Observed<F>, findings: &mut Findings) {
         Oracle::observe(self, seen, findings);
     }
-    fn at_rest(&self, core: &[bool]) -> Result<(), String> {
+    fn at_rest(&self, core: &[bool]) -> Result<(), Evidence> {
         self.is_quiescent(core)
     }
 }
@@ -62,7 +63,7 @@ impl<F: Judged> Oracle<F> for LedgerOracle<F::Ledger> {
     fn observe(&mut self, seen: &Observed<F>, results: &mut CheckResults) {
         self.0.observe(seen, results);
     }
-    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), Evidence> {
         self.0.at_rest(survivors)
     }
 }

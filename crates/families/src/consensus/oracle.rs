@@ -186,7 +186,7 @@ impl ConsensusOracle {
             results.check(place::ONE_VOTE_PER_BALLOT, before);
             return;
         }
-        results.check(place::ONE_VOTE_PER_BALLOT, Ok(()));
+        results.met(place::ONE_VOTE_PER_BALLOT, 1);
         results.check(place::ONE_VALUE_PER_BALLOT, progress.one_value(node, vote));
         if progress.is_first(vote.ballot) {
             results.check(place::VOTES_SAFE, progress.safe_at(node, vote, rules));

@@ -9,3 +9,4 @@ pub mod junit;
 pub(crate) mod markup;
 pub mod measured;
 pub mod scenario;
+pub mod smallest;

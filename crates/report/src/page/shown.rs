@@ -1,9 +1,7 @@
 //! What the page shows: a run, or a recorded history.
 
-use crate::explain::account::described;
-use crate::explain::explanation::{BUDGET, Explanation, failed_check};
-use crate::explain::happened_before::story;
 use crate::history::linearizability::words;
+use crate::text::account::described;
 use crate::text::run::{command, failure, required};
 use crate::text::schedule;
 use crate::text::steps::Steps;
@@ -20,6 +18,8 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_engine::transcript::row::{self, number};
+use splitbrain_explain::explanation::{BUDGET, Explanation, failed_check};
+use splitbrain_explain::happened_before::story;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Runnable};
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! Reports a hunt as text and JSON.
 
-use crate::explain::examined::Examined;
+use crate::text::machines;
 use crate::text::run::{command as run_command, command_on, drawn};
 use crate::text::table::{columns, count, number};
 use crate::text::vocabulary::{Vocabulary, listed};
@@ -8,6 +8,7 @@ use crate::text::{properties, schedule};
 use serde_json::{Value, json};
 use splitbrain_core::node::SortedSet;
 use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_explain::examined::Examined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
@@ -240,7 +241,7 @@ pub fn json(
             (failure["allowed"], failure["remark"]) = (json!(filed.is_allowed), json!(filed.remark));
         }
         explanation_of(index, hunt).iter().for_each(|other| failure["compare"] = json!(other));
-        examined.get(index).iter().for_each(|examined| examined.add_to(&mut failure));
+        examined.get(index).iter().for_each(|examined| machines::add_to(&mut failure, examined));
         failure
     };
     let plans = candidates.iter().zip(&hunt.tallies).map(|(Candidate { plan, .. }, tally)| {
@@ -341,11 +342,11 @@ fn failure(
     lines.extend((verbose || !is_in_answer).then(|| format!("  seen     {}", evidence(found))));
     lines.extend(strikes.iter().map(|strike| format!("  strike   {strike}")));
     lines.extend(found.cause.iter().map(|cause| format!("  cause    {cause}")));
-    for (place, line) in examined.into_iter().flat_map(Examined::stack).enumerate() {
+    for (place, line) in examined.into_iter().flat_map(machines::stack).enumerate() {
         lines.push(format!("  {:<8} {line}", if place == 0 { "stack" } else { "" }));
     }
-    lines.extend(examined.into_iter().flat_map(|it| it.disks.losses()).map(|loss| format!("  disk     {loss}")));
-    lines.extend(examined.and_then(|it| it.disks.file_systems()).map(|models| format!("  models   {models}")));
+    lines.extend(examined.into_iter().flat_map(machines::losses).map(|loss| format!("  disk     {loss}")));
+    lines.extend(examined.and_then(machines::file_systems).map(|models| format!("  models   {models}")));
     if !verbose {
         return lines;
     }

@@ -1,9 +1,9 @@
 //! Reports a single run as text.
 
-use crate::explain::account::Account;
-use crate::explain::earlier;
+use crate::text::account::Account;
 use crate::text::table::{columns, count, number};
 use crate::text::vocabulary::listed;
+use crate::text::{earlier, machines};
 use crate::text::{trace, twice};
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::losses::LOST_WRITES;
@@ -88,9 +88,9 @@ fn findings(sheet: &mut Sheet, entry: &Entry, scenario: &Scenario, (finished, ac
         sheet.add("required", required(entry, violation.invariant));
     }
     sheet.add("mistake", account.mistakes.clone());
-    sheet.add("stack", account.examined.stack());
-    sheet.add("disk", account.examined.disks.losses());
-    sheet.add("models", account.examined.disks.file_systems());
+    sheet.add("stack", machines::stack(&account.examined));
+    sheet.add("disk", machines::losses(&account.examined));
+    sheet.add("models", machines::file_systems(&account.examined));
     match &finished.twice {
         None | Some(Twice::Interrupted) => {}
         Some(Twice::Same) => sheet.add("twice", ["the seed was run twice, and both runs are the same".to_owned()]),

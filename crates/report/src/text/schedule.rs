@@ -1,6 +1,5 @@
-//! Reports the result of `shrink`.
+//! Describes a small run: its size, its cluster and its steps.
 
-use crate::explain::explanation::Explanation;
 use crate::text::steps::Steps;
 use crate::text::table::{count, number};
 use crate::text::told::Teller;
@@ -10,6 +9,7 @@ use splitbrain_core::node::Harness;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_explain::explanation::Explanation;
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::shrink::{Part, Reason};
 
@@ -29,18 +29,14 @@ pub fn size(file: &ScenarioFile, steps: u64) -> String {
     format!("{}, {}", parts.join(", "), count(steps, "step"))
 }
 
-/// Says for each part of a scenario how many seeds still fail without it.
-pub fn parts(parts: &[Part]) -> Vec<String> {
-    let line = |(place, part): (usize, &Part)| {
-        let label = if place == 0 { "parts" } else { "" };
-        let tried = count(part.tried, "seed");
-        let rest = match part.failed {
-            0 => format!("none of {tried} fails in this way"),
-            failed => format!("{} of {tried} still fail in this way", number(failed)),
-        };
-        format!("{label:11}{}: without it, {rest}", part.name)
+/// Says how many seeds still fail without a part of a scenario.
+pub(crate) fn part(part: &Part) -> String {
+    let tried = count(part.tried, "seed");
+    let rest = match part.failed {
+        0 => format!("none of {tried} fails in this way"),
+        failed => format!("{} of {tried} still fail in this way", number(failed)),
     };
-    parts.iter().enumerate().map(line).collect()
+    format!("{}: without it, {rest}", part.name)
 }
 
 /// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.

@@ -5,9 +5,7 @@ mod text;
 
 pub use numbers::RowNumbers;
 
-use crate::explain::correction::correction;
-use crate::explain::explanation::{Explanation, failed_check};
-use crate::explain::repeats::is_fault;
+use crate::text::mistakes::correction;
 use crate::text::told::{Event, Teller, ToldStep, in_a_row, is_loss, is_step, shortened};
 use crate::text::trace;
 use crate::text::vocabulary::{Vocabulary, listed};
@@ -15,6 +13,8 @@ use serde::Serialize;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedSet};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_explain::explanation::{Explanation, failed_check};
+use splitbrain_explain::repeats::is_fault;
 use splitbrain_scenario::{Finished, Runnable};
 use std::collections::BTreeMap;
 
@@ -70,7 +70,7 @@ impl Steps {
     /// is left out, unless something goes wrong in it.
     pub(crate) fn of(teller: &Teller, explanation: &Explanation, nodes: u32) -> Steps {
         let mut rows = rows_of(teller, &explanation.steps, nodes);
-        let cycle = explanation.cycle.as_ref().map(|_| (rows.len(), explanation.about_cycle()));
+        let cycle = explanation.cycle.as_ref().map(|_| (rows.len(), about_cycle(explanation)));
         rows.extend(rows_of(teller, explanation.cycle.as_deref().unwrap_or_default(), nodes));
         rows.iter_mut().zip(1..).for_each(|(row, number)| row.number = number);
         Steps { rows, cycle }
@@ -192,6 +192,14 @@ impl Steps {
                 || losing.contains(&place)
                 || row.lines.iter().any(|line| senders.contains(line) || has_notable(line));
         }
+    }
+}
+
+/// Returns the sentence that introduces the cycle of an explanation.
+pub fn about_cycle(explanation: &Explanation) -> &'static str {
+    match explanation.cycle.as_deref() {
+        Some([]) | None => "then no step repeats: everything waits",
+        Some(_) => "then steps like these repeat without progress",
     }
 }
 

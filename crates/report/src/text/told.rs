@@ -2,7 +2,6 @@
 //!
 //! A protocol without such words gets the text of its trace, without braces and hashes.
 
-use crate::explain::happened_before::lines_of;
 use crate::text::table::count;
 use crate::text::trace;
 use crate::text::vocabulary::{Vocabulary, listed, request_in_words};
@@ -14,6 +13,7 @@ use splitbrain_engine::observe::fields;
 use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording, Sent, TraceEvent, kind_of};
 use splitbrain_engine::run::schedule::timer_name;
+use splitbrain_explain::happened_before::lines_of;
 
 /// The maximum number of characters in the text of an operation or a reply.
 const LETTERS_MAX: usize = 100;

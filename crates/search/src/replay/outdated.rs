@@ -157,5 +157,5 @@ fn read(document: &Value, stored: &Scenario) -> Result<Scenario, ScenarioError> 
 
 fn failure_of(ready: &Arc<dyn Runnable>, found_by: FoundBy) -> Option<NewFailure> {
     let (reason, evidence) = Reason::of(&ready.run(0, false).summary, &ready.scenario().file.expect)?;
-    Some(NewFailure { ready: ready.clone(), seed: 0, check: reason.check, evidence, found_by })
+    Some(NewFailure { ready: ready.clone(), seed: 0, check: reason.check, evidence: evidence.to_string(), found_by })
 }

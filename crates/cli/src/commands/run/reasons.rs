@@ -2,9 +2,9 @@
 
 use crate::shared::open::load;
 use splitbrain_engine::run::interrupt;
+use splitbrain_explain::explanation::{BUDGET, Explanation, SCHEDULE_MAX};
 use splitbrain_registry::Entry;
-use splitbrain_report::explain::account::Account;
-use splitbrain_report::explain::explanation::{BUDGET, Explanation, SCHEDULE_MAX};
+use splitbrain_report::text::account::Account;
 use splitbrain_report::text::steps::Steps;
 use splitbrain_scenario::{Finished, Runnable};
 

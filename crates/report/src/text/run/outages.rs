@@ -1,6 +1,6 @@
 //! The times in which a run has not served its clients.
 
-use crate::explain::account::BETWEEN_STEPS;
+use crate::text::account::BETWEEN_STEPS;
 use crate::text::table::{count, number};
 use crate::text::vocabulary::listed;
 use splitbrain_core::node::Nanos;

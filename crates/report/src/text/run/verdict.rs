@@ -1,7 +1,7 @@
 //! The verdict on a run, in the same words for every command.
 
 use super::outages::Outages;
-use crate::explain::account::Account;
+use crate::text::account::Account;
 use crate::text::steps::RowNumbers;
 use crate::text::table::count;
 use crate::text::told::in_a_row;

@@ -144,7 +144,7 @@ impl Timers {
     pub fn report(&mut self, results: &mut CheckResults) {
         match self.late.take() {
             Some(evidence) => results.check(Check::TimersOnTime as usize, Err(evidence)),
-            None if self.has_measured => results.check(Check::TimersOnTime as usize, Ok(())),
+            None if self.has_measured => results.met(Check::TimersOnTime as usize, 1),
             None => {}
         }
     }

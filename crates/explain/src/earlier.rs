@@ -1,21 +1,16 @@
 //! Finds the earlier steps that a violation contradicts, such as the election of the first of two leaders.
 
-use crate::text::table::number;
 use splitbrain_core::node::SortedSet;
 use splitbrain_engine::observe::checks::Violation;
-use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 
 /// The maximum number of earlier steps shown.
 const SHOWN: usize = 2;
-/// The maximum length of a fact, in characters.
-const LENGTH: usize = 100;
 /// The lowest score of a fact that is shown.
 const ENOUGH: usize = 3;
 
-/// Returns the earlier facts about the same things as the evidence of a violation, with their steps and nodes. The
-/// latest ones come last.
-pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String> {
+/// Returns the earlier facts about the same things as the evidence of a violation. The latest ones come last.
+pub fn facts<'r>(recording: &'r Recording, violation: &Violation) -> Vec<&'r Line> {
     let names = violation.evidence.names();
     let named: SortedSet<&str> = names.iter().flat_map(|name| identifiers_in_order(name)).collect();
     let score = |line: &Line, text: &str| -> usize {
@@ -43,8 +38,7 @@ pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String>
     let mut best: Vec<_> = scored.iter().filter(|(score, is_same, ..)| best == Some((*score, *is_same))).collect();
     best.drain(..best.len().saturating_sub(SHOWN));
 
-    let in_words = |line: &Line| recording.words_of(recording.lines.element_offset(line)?).filter(|it| !it.is_empty());
-    best.iter().map(|(_, _, line, text)| sentence(line, &without_braces(in_words(line).unwrap_or(text)))).collect()
+    best.iter().map(|(_, _, line, _)| *line).collect()
 }
 
 fn fact(line: &Line) -> Option<&str> {
@@ -57,13 +51,6 @@ fn fact(line: &Line) -> Option<&str> {
 /// Returns the name of a fact: `Elected { term: t1 }` is an `Elected`.
 fn name(fact: &str) -> &str {
     fact.split(' ').next().unwrap_or(fact)
-}
-
-fn sentence(line: &Line, text: &str) -> String {
-    let node = line.node.map_or(String::new(), |node| format!(" at {node}"));
-    let short: String = text.chars().take(LENGTH).collect();
-    let more = if short.len() < text.len() { "…" } else { "" };
-    format!("earlier, in step {}{node}: {short}{more}", number(line.step))
 }
 
 /// Returns all names of things in a text: letters and a number, such as `n1`, `t3` or `c2#17`.
@@ -98,7 +85,7 @@ mod tests {
     use super::*;
     use splitbrain_core::node::{Nanos, NodeId};
 
-    fn of(facts: &[(u64, u32, &str)], step: u64, node: u32, evidence: &str) -> Vec<String> {
+    fn of(facts: &[(u64, u32, &str)], step: u64, node: u32, evidence: &str) -> Vec<(u64, String)> {
         let line = |(step, node, fact): &(u64, u32, &str)| Line {
             time: Nanos(*step),
             step: *step,
@@ -108,7 +95,9 @@ mod tests {
         let mut recording = Recording::default();
         recording.lines = facts.iter().map(line).collect();
         let (evidence, node) = (evidence.into(), Some(NodeId::new(node)));
-        steps(&recording, &Violation { invariant: "x", evidence, step, time: Nanos(step), node })
+        let violation = Violation { invariant: "x", evidence, step, time: Nanos(step), node };
+        let found = super::facts(&recording, &violation);
+        found.iter().map(|line| (line.step, name(fact(line).unwrap()).to_owned())).collect()
     }
 
     #[test]
@@ -122,7 +111,7 @@ mod tests {
             (39, 4, "Appended { index: i1, entry: [t1 noop] }"),
         ];
         let found = of(&facts, 39, 4, "two leaders in t1: n4 and n5");
-        assert_eq!(found, ["earlier, in step 35 at n4: Elected (term t1)"]);
+        assert_eq!(found, [(35, "Elected".to_owned())]);
     }
 
     #[test]
@@ -133,7 +122,7 @@ mod tests {
             (9, 2, "Accepted { index: i7, entry: [t5 noop] }"),
         ];
         let found = of(&facts, 9, 2, "n3 accepted [t5 noop] at i7, where [t4 c7#36 put k3 2] is chosen");
-        assert_eq!(found, ["earlier, in step 5 at n1: Accepted (index i7, entry [t4 c7#36 put k3 2])"]);
+        assert_eq!(found, [(5, "Accepted".to_owned())]);
         assert!(of(&facts, 9, 2, "n3 broke its word").is_empty());
     }
 }

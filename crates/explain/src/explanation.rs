@@ -1,13 +1,13 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
-use crate::explain::happened_before::{lines_of, story, story_until};
-use crate::explain::repeats::{cycle, is_fault, kind_of, kinds, turning_points, without_repeats};
-use crate::text::trace;
+use crate::happened_before::{lines_of, story, story_until};
+use crate::repeats::{cycle, is_fault, kind_of, kinds, turning_points, without_repeats};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_engine::transcript::words::begins_step;
 use splitbrain_scenario::{Expect, Finished, Runnable, broken_bounds};
 use splitbrain_search::shrink::{Needed, needed_steps};
 use std::sync::atomic::AtomicBool;
@@ -69,10 +69,8 @@ impl Explanation {
     }
 
     /// Lists every step of a short run.
-    pub(crate) fn by_all_steps(recording: &Recording) -> Self {
-        Explanation::of_steps(
-            (0..recording.lines.len()).filter(|line| trace::begins_step(&recording.lines[*line].what)),
-        )
+    pub fn by_all_steps(recording: &Recording) -> Self {
+        Explanation::of_steps((0..recording.lines.len()).filter(|line| begins_step(&recording.lines[*line].what)))
     }
 
     /// Explains a failure of `check` that no schedule repeats, by leaving out the repetitions in the run.
@@ -138,14 +136,6 @@ impl Explanation {
     pub fn lines_of_cycle<'r>(&self, recording: &'r Recording) -> Option<Vec<&'r Line>> {
         self.cycle.as_ref().map(|cycle| lines_of(recording, cycle))
     }
-
-    /// Returns the sentence that introduces the cycle.
-    pub fn about_cycle(&self) -> &'static str {
-        match self.cycle.as_deref() {
-            Some([]) | None => "then no step repeats: everything waits",
-            Some(_) => "then steps like these repeat without progress",
-        }
-    }
 }
 
 /// Returns at most `most` of these lines: the beginnings of the steps with these numbers, of those with the first
@@ -154,7 +144,7 @@ pub fn abridged<'r>(lines: &[&'r Line], suspects: &[u64], most: usize) -> Vec<&'
     if lines.len() <= most {
         return lines.to_vec();
     }
-    let steps = lines.chunk_by(|_, next| !trace::begins_step(&next.what));
+    let steps = lines.chunk_by(|_, next| !begins_step(&next.what));
     let steps: Vec<&[&Line]> = steps.map(|step| &step[..step.len().min(most / 4)]).collect();
 
     // A failpoint has the number of the step that reaches it.
@@ -212,7 +202,7 @@ fn last_answer(summary: &Summary, recording: &Recording) -> Option<usize> {
 
     let is_reply =
         |line: &Line| matches!(line.what, TraceEvent::Replied { request, done: true, .. } if request == answered);
-    lines[..lines.iter().rposition(is_reply)?].iter().rposition(|line| trace::begins_step(&line.what))
+    lines[..lines.iter().rposition(is_reply)?].iter().rposition(|line| begins_step(&line.what))
 }
 
 /// Returns the needed steps as steps of the whole run.

@@ -1,9 +1,9 @@
 //! Selects parts of a trace.
 
-use crate::explain::happened_before::{causes, explanation};
 use crate::text::trace;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_explain::happened_before::{causes, explanation};
 
 /// A place in a run: a step or a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

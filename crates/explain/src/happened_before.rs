@@ -4,12 +4,12 @@
 //! 1978, "happened before"). Everything else happened elsewhere at the same time. A step stays even if the trace shows
 //! no effect of it: a candidate that counts one more vote looks the same as before.
 
-use crate::explain::lost_bytes::destructions;
-use crate::text::trace;
+use crate::lost_bytes::destructions;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::evidence::{Evidence, names_in};
 use splitbrain_engine::observe::trace::{Line, MessageName, Recording, TraceEvent};
+use splitbrain_engine::transcript::words::{Words, begins_step};
 use std::collections::BTreeSet;
 
 /// The nodes, clients and messages whose earlier events matter.
@@ -52,7 +52,7 @@ pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &Evidence
     let mut steps: SortedMap<&str, Vec<usize>> = names.iter().map(|name| (name.as_str(), Vec::new())).collect();
     let (mut begin, mut turns) = (0, Vec::new());
     for (number, line) in lines[..end].iter().enumerate() {
-        if trace::begins_step(&line.what) {
+        if begins_step(&line.what) {
             begin = number;
         }
         if matches!(
@@ -68,7 +68,7 @@ pub(crate) fn story_until(recording: &Recording, end: usize, evidence: &Evidence
         if recording.file_changes.binary_search_by_key(&number, |(line, _)| *line).is_ok() {
             continue;
         }
-        for name in names_in(&trace::words(&line.what)) {
+        for name in names_in(&Words(&line.what).to_string()) {
             steps.get_mut(name).into_iter().for_each(|steps| steps.push(begin));
         }
     }
@@ -106,7 +106,7 @@ pub(crate) fn names_of_evidence(evidence: &Evidence) -> SortedSet<String> {
 
 /// Returns the lines that begin the steps in which a fault has struck their own node, each with the line of that fault.
 fn strikes(lines: &[Line]) -> Vec<[usize; 2]> {
-    let begins = Vec::from_iter((0..lines.len()).filter(|number| trace::begins_step(&lines[*number].what)));
+    let begins = Vec::from_iter((0..lines.len()).filter(|number| begins_step(&lines[*number].what)));
     let is_strike = |[step, fault]: &[usize; 2]| {
         let (step, fault) = (&lines[*step], &lines[*fault]);
         let is_at_once = (step.node, step.step, step.time) == (fault.node, fault.step, fault.time);
@@ -136,7 +136,7 @@ pub fn explanation(recording: &Recording) -> Option<Vec<&Line>> {
 
 /// Returns the numbers of the lines that begin steps after which a node has another role.
 pub(crate) fn changes_of_role(recording: &Recording) -> Vec<usize> {
-    let begins = |number: &usize| trace::begins_step(&recording.lines[*number].what);
+    let begins = |number: &usize| begins_step(&recording.lines[*number].what);
     let (mut roles, mut changes) = (Lookup::new(), Vec::new());
     for viewed in &recording.views {
         let role = viewed.role();
@@ -212,11 +212,11 @@ impl Past {
 }
 
 /// Returns all lines of the steps that begin at these lines.
-pub(crate) fn lines_of<'r>(recording: &'r Recording, steps: &[usize]) -> Vec<&'r Line> {
+pub fn lines_of<'r>(recording: &'r Recording, steps: &[usize]) -> Vec<&'r Line> {
     let mut lines = Vec::new();
     for begin in steps {
         lines.push(&recording.lines[*begin]);
-        lines.extend(recording.lines[begin + 1..].iter().take_while(|line| !trace::begins_step(&line.what)));
+        lines.extend(recording.lines[begin + 1..].iter().take_while(|line| !begins_step(&line.what)));
     }
     lines
 }
@@ -224,7 +224,6 @@ pub(crate) fn lines_of<'r>(recording: &'r Recording, steps: &[usize]) -> Vec<&'r
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::text::trace::entry;
     use splitbrain_core::node::Nanos;
 
     #[test]
@@ -252,6 +251,7 @@ mod tests {
         add(5, 1, delivered(0, 1));
         add(5, 1, TraceEvent::Fact { fact: "Wrong".to_owned(), leads: None });
         add(5, 1, TraceEvent::Violated { invariant: "x", evidence: "n2 is wrong".into() });
+        let entry = |line: &Line| format!("{} {}", line.node.unwrap(), Words(&line.what).to_string().trim_start());
         let found: Vec<String> = causes(&recording).unwrap().into_iter().map(entry).collect();
         let expected = [
             "n1 early timer fires",

@@ -4,15 +4,20 @@ use super::{Failing, Progress, Shrunk};
 use splitbrain_registry::Entry;
 use splitbrain_search::hunt::{self, Candidate, Similar, failure_of_check, plainer_failure, shorter_failure};
 
-impl Shrunk {
+impl<'e> Shrunk<'e> {
     /// Shrinks what a hunt has found, or a shorter run that has it. If the result needs an optional feature, prefers
     /// another run that does not. A planted bug prefers the check that it names. Returns `None` if the failure does not
     /// repeat.
-    pub fn of_hunt(entry: &Entry, candidates: &[Candidate], found: &hunt::Found, progress: Progress) -> Option<Self> {
+    pub fn of_hunt(
+        entry: &'e Entry,
+        candidates: &[Candidate],
+        found: &hunt::Found,
+        progress: Progress,
+    ) -> Option<Self> {
         let failing = |Similar { drawn, seed }| Failing::of(entry, drawn.scenario(), seed);
         let first = Failing::of(entry, found.drawn.scenario(), found.seed)?;
         let shrunk = match shorter_failure(candidates, found, first.failed.steps).and_then(failing) {
-            Some(shorter) => Shrunk { failed: first.failed, ..shorter.shrink(true, progress) },
+            Some(shorter) => Shrunk { original: first.failed, ..shorter.shrink(true, progress) },
             None => first.shrink(true, progress),
         };
 
@@ -24,17 +29,21 @@ impl Shrunk {
     }
 
     /// Takes the result for a run with fewer features instead, unless that is more than twice as long.
-    fn unless_plainer(self, plainer: Option<Shrunk>) -> Shrunk {
+    fn unless_plainer(self, plainer: Option<Self>) -> Self {
         let is_plainer =
             |it: &Shrunk| it.file().schedule.is_some() && it.file().config.len() <= self.file().config.len();
-        let plainer = plainer.filter(|it| is_plainer(it) && it.steps() <= 2 * self.steps());
-        Shrunk { failed: self.failed, smallest: plainer.map_or(self.smallest, |plainer| plainer.smallest) }
+        match plainer {
+            Some(it) if is_plainer(&it) && it.steps() <= 2 * self.steps() => Shrunk { original: self.original, ..it },
+            _ => self,
+        }
     }
 
     /// Takes the result for the check that a planted bug names instead, unless that is longer.
-    fn unless_stated(self, stated: Option<Shrunk>) -> Shrunk {
-        let stated = stated.filter(|it| it.steps() <= self.steps());
-        Shrunk { failed: self.failed, smallest: stated.map_or(self.smallest, |stated| stated.smallest) }
+    fn unless_stated(self, stated: Option<Self>) -> Self {
+        match stated {
+            Some(stated) if stated.steps() <= self.steps() => Shrunk { original: self.original, ..stated },
+            _ => self,
+        }
     }
 }
 

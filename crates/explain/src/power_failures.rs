@@ -1,6 +1,5 @@
-//! Says what the power failures of a failed run have lost, and on which file systems that run fails.
+//! Finds what the power failures of a failed run have lost, and on which file systems that run fails.
 
-use serde_json::{Value, json};
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
@@ -14,22 +13,31 @@ const FILE_SYSTEMS: [&str; 2] = ["ext4", "xfs"];
 /// It allows all that the others do.
 const WEAKEST: &str = "posix";
 
-/// A long run can lose thousands of files. The latest losses are nearest to the failure.
-const LINES_MAX: usize = 30;
-
 /// What the disks have contributed to a failure. It is empty if they have lost nothing.
 #[derive(Default)]
-pub(crate) struct PowerFailures {
-    losses: Vec<Loss>,
+pub struct PowerFailures {
+    /// The losses, in their order.
+    pub losses: Vec<Loss>,
     /// For each file system, whether the same seed fails the same check there.
-    fails_on: Vec<(&'static str, bool)>,
+    pub fails_on: Vec<(&'static str, bool)>,
 }
 
-struct Loss {
-    /// That of the crash, or of the restart that has found the loss.
-    time: Nanos,
-    node: NodeId,
-    text: String,
+/// Data that a power failure has lost.
+pub struct Loss {
+    /// The time of the crash, or of the restart that has found the loss.
+    pub time: Nanos,
+    /// The node.
+    pub node: NodeId,
+    /// The data.
+    pub what: Lost,
+}
+
+/// What is known about lost data.
+pub enum Lost {
+    /// The machine has logged this line about it.
+    Logged(String),
+    /// All writes and syncs that had waited for the disk since this time.
+    WaitingSince(Nanos),
 }
 
 impl PowerFailures {
@@ -60,32 +68,6 @@ impl PowerFailures {
         }
         PowerFailures { losses, fails_on }
     }
-
-    pub(crate) fn losses(&self) -> Vec<String> {
-        let hidden = self.losses.len().saturating_sub(LINES_MAX);
-        let note = (hidden > 0).then(|| format!("{hidden} earlier losses are only in the trace"));
-        let line = |Loss { time, node, text }: &Loss| format!("{node}, before {}: {text}", time.rounded());
-        note.into_iter().chain(self.losses[hidden..].iter().map(line)).collect()
-    }
-
-    pub(crate) fn file_systems(&self) -> Option<String> {
-        let names = |fails: bool| {
-            let those = self.fails_on.iter().filter(|(_, is_failure)| *is_failure == fails).map(|(name, _)| *name);
-            Some(those.collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty())
-        };
-        let spared = names(false).map_or(String::new(), |names| format!("; the same seed does not on {names}"));
-        names(true).map(|names| format!("it fails on {names}{spared}"))
-    }
-
-    pub(crate) fn add_to(&self, report: &mut Value) {
-        if self.losses.is_empty() {
-            return;
-        }
-
-        let loss = |Loss { time, node, text }: &Loss| json!({ "time_ns": time.0, "node": node, "text": text });
-        report["lost"] = self.losses.iter().map(loss).collect();
-        report["fails_on"] = self.fails_on.iter().copied().collect();
-    }
 }
 
 impl Loss {
@@ -94,18 +76,17 @@ impl Loss {
     }
 
     fn of(line: &Line, earlier: &[Line]) -> Option<Loss> {
-        let text = match &line.what {
-            TraceEvent::Logged { line } if line.kind == LogKind::Loss => line.text.clone(),
+        let what = match &line.what {
+            TraceEvent::Logged { line } if line.kind == LogKind::Loss => Lost::Logged(line.text.clone()),
             // The machine cannot describe these after its restart, because its disk has never had them.
             TraceEvent::Crashed { loss, .. } => {
                 let is_write = |it: &&Line| it.node == line.node && matches!(it.what, TraceEvent::Wrote { .. });
                 let oldest =
                     earlier.iter().rev().filter(is_write).take((loss.unsynced + loss.claimed) as usize).last()?;
-                let since = oldest.time.rounded();
-                format!("the crash lost the writes and syncs that had waited for the disk since {since}")
+                Lost::WaitingSince(oldest.time)
             }
             _ => return None,
         };
-        Some(Loss { time: line.time, node: line.node?, text })
+        Some(Loss { time: line.time, node: line.node?, what })
     }
 }

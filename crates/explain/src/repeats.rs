@@ -3,11 +3,11 @@
 //! Two steps are of one kind if they have the same kinds of messages, timers, records and facts, whatever their nodes
 //! and numbers are.
 
-use crate::explain::happened_before::changes_of_role;
-use crate::text::trace;
+use crate::happened_before::changes_of_role;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_engine::transcript::words::{self, begins_step};
 use splitbrain_search::shrink::{Words, plain_words};
 
 /// The maximum number of faults that are listed although they repeat an earlier one.
@@ -19,7 +19,7 @@ const ROLES_MAX: usize = 8;
 pub(crate) fn kinds(lines: &[Line]) -> Vec<Vec<usize>> {
     let (mut kinds, mut places) = (Vec::new(), Lookup::new());
     let mut begin = 0;
-    for step in lines.chunk_by(|_, next| !trace::begins_step(&next.what)) {
+    for step in lines.chunk_by(|_, next| !begins_step(&next.what)) {
         let events: SortedSet<String> = step.iter().filter_map(|line| kind_of(&line.what)).collect();
         let place = *places.entry(events.into_iter().collect::<Vec<_>>()).or_insert(kinds.len());
         if place == kinds.len() {
@@ -46,7 +46,7 @@ pub(crate) fn kind_of(what: &TraceEvent) -> Option<String> {
         TraceEvent::Requested { .. } => "is asked".to_owned(),
         TraceEvent::Answered { .. } | TraceEvent::Replied { done: true, .. } => "done".to_owned(),
         TraceEvent::Undelivered { why, .. } => (*why).to_owned(),
-        _ => plain_words("", &trace::words(what), Words::All),
+        _ => plain_words("", &words::Words(what).to_string(), Words::All),
     })
 }
 
@@ -107,7 +107,8 @@ pub(crate) fn cycle(lines: &[Line], kinds: &[Vec<usize>], since: Nanos) -> Vec<u
     cycle
 }
 
-pub(crate) fn is_fault(what: &TraceEvent) -> bool {
+/// Returns whether an event begins or ends a fault.
+pub fn is_fault(what: &TraceEvent) -> bool {
     matches!(
         what,
         TraceEvent::Started

@@ -1,6 +1,6 @@
 //! The parts of a report that the summary of a run lacks: its story, its reasons, and whether its clients lasted.
 
-use crate::explain::examined::Examined;
+use crate::text::machines;
 use crate::text::schedule::other_names;
 use crate::text::steps::{RowNumbers, Steps};
 use crate::text::table::number;
@@ -12,6 +12,7 @@ use splitbrain_core::spec::pattern::times;
 use splitbrain_core::spec::story::Sentence;
 use splitbrain_engine::observe::story::{Disruption, Story};
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_explain::examined::Examined;
 use splitbrain_scenario::Runnable;
 
 /// The step of an event that has only a time. It follows all steps of that time.
@@ -174,7 +175,7 @@ impl Account {
     /// Adds itself to the result of [`json::run`](crate::files::json::run).
     pub fn add_to(&self, report: &mut Value) {
         report["story"] = self.story.iter().map(as_json).collect();
-        self.examined.add_to(report);
+        machines::add_to(report, &self.examined);
 
         if let Some(workload) = &self.workload {
             report["workload"] = json!(workload.name);

@@ -3,14 +3,14 @@
 //! Nobody knows how a program encodes a value. But what it stores of a write, it stores before the answer. So this
 //! follows all bytes that a node has written between the request and the answer.
 
-use crate::explain::happened_before::names_of_evidence;
-use crate::text::trace;
+use crate::happened_before::names_of_evidence;
 use splitbrain_core::node::external::{FileChange, FileEffect};
 use splitbrain_core::node::failpoints::ObservedCall;
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::evidence::{Evidence, names_in};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_engine::transcript::words::begins_step;
 use std::ops::Range;
 
 /// A name that more operations have, such as a key, does not tell which one is lost.
@@ -23,16 +23,20 @@ const DESTRUCTIONS_MAX: usize = 8;
 pub struct Destruction<'r> {
     /// Its index in the trace.
     pub line: usize,
-    change: &'r FileChange,
-    harm: Harm,
+    /// The change of the file.
+    pub change: &'r FileChange,
+    /// Why it is a suspect.
+    pub harm: Harm,
 }
 
+/// What a change has to do with a lost write.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Harm {
+pub enum Harm {
     /// It destroys bytes that were written during the request.
     Destroys(RequestId),
     /// It has written bytes during the request, and they were not on the disk when the power failed.
     IsLost(RequestId),
+    /// It is the last change that removes bytes, which may include a later copy.
     MayDestroyCopy,
 }
 
@@ -171,12 +175,13 @@ fn of_later_copy<'r>(after: usize, changes: &[&'r (usize, FileChange)]) -> Optio
 impl Destruction<'_> {
     /// Returns the index of the line that begins its step.
     pub fn step_in(&self, lines: &[Line]) -> Option<usize> {
-        lines[..self.line].iter().rposition(|line| trace::begins_step(&line.what))
+        lines[..self.line].iter().rposition(|line| begins_step(&line.what))
     }
 
-    /// Describes it, with its functions if `calls` has them.
-    pub fn describe(&self, lines: &[Line], calls: &[ObservedCall]) -> String {
-        let (Line { time, step, node, .. }, FileChange { path, does, .. }) = (&lines[self.line], self.change);
+    /// Returns the sort of call that has made the change, and the call itself if `calls` has it.
+    pub fn call<'c>(&self, lines: &[Line], calls: &'c [ObservedCall]) -> (CallKind, Option<&'c ObservedCall>) {
+        let Line { time, node, .. } = &lines[self.line];
+        let FileChange { path, does, .. } = self.change;
         let kind = match does {
             FileEffect::Writes(_) | FileEffect::Loses(_) => CallKind::Write,
             FileEffect::Resizes(_) => CallKind::Resize,
@@ -186,15 +191,10 @@ impl Destruction<'_> {
 
         let in_step = calls.iter().filter(|it| (Some(it.node), it.time) == (*node, *time));
         let of_kind = |kind| in_step.clone().find(|it| it.path() == Some(path) && it.place.call == kind);
-        // An `open` can truncate.
-        let own = of_kind(kind).or_else(|| of_kind(CallKind::Create).filter(|_| kind == CallKind::Resize));
-        let call = own.map_or(format!("{} {path}", kind.word()), |call| call.place.to_string());
-
-        let what = match self.harm {
-            Harm::Destroys(request) => format!("destroys bytes that were written during {request}"),
-            Harm::IsLost(request) => format!("writes bytes during {request} that a power failure finds unsynced"),
-            Harm::MayDestroyCopy => "may destroy a later copy".to_owned(),
-        };
-        format!("step {step} on {} {what}: {call}", node.map(|node| node.to_string()).unwrap_or_default())
+        match of_kind(kind) {
+            // An `open` can truncate.
+            None if kind == CallKind::Resize => (kind, of_kind(CallKind::Create)),
+            call => (kind, call),
+        }
     }
 }

@@ -1,7 +1,6 @@
-//! What the machines add to the report of a failed run: the stack of a crash, and what the disks have lost.
+//! Finds what the machines know about a failed run: the stack of a crash, and what the disks have lost.
 
-use crate::explain::power_failures::PowerFailures;
-use serde_json::{Value, json};
+use crate::power_failures::PowerFailures;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::observe::summary::Ending;
@@ -14,16 +13,22 @@ use splitbrain_search::shrink::Reason;
 /// It is empty unless the nodes run programs.
 #[derive(Default)]
 pub struct Examined {
-    pub(crate) disks: PowerFailures,
-    crash: Option<Crash>,
+    /// What the power failures have lost.
+    pub disks: PowerFailures,
+    /// The latest crash of a process.
+    pub crash: Option<Crash>,
 }
 
-/// The latest process that a signal has killed.
-struct Crash {
-    time: Nanos,
-    node: NodeId,
-    what: String,
-    frames: Vec<String>,
+/// A process that a signal has killed.
+pub struct Crash {
+    /// The time of the signal.
+    pub time: Nanos,
+    /// Its node.
+    pub node: NodeId,
+    /// The line of the trace about it.
+    pub what: String,
+    /// The frames of its stack.
+    pub frames: Vec<String>,
 }
 
 impl Examined {
@@ -42,19 +47,6 @@ impl Examined {
         Examined {
             disks: if fails(run) { PowerFailures::of(entry, ready, seed, run) } else { PowerFailures::default() },
             crash: run.recording.as_ref().and_then(|recording| Crash::latest(&recording.lines)),
-        }
-    }
-
-    pub(crate) fn stack(&self) -> Vec<String> {
-        let Some(Crash { time, node, what, frames }) = &self.crash else { return Vec::new() };
-        let frames = frames.iter().map(|frame| format!("  {frame}"));
-        [format!("{node}, at {}: {what}", time.rounded())].into_iter().chain(frames).collect()
-    }
-
-    pub(crate) fn add_to(&self, report: &mut Value) {
-        self.disks.add_to(report);
-        if let Some(Crash { time, node, what, frames }) = &self.crash {
-            report["stack"] = json!({ "time_ns": time.0, "node": node, "text": what, "frames": frames });
         }
     }
 }

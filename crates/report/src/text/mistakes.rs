@@ -1,12 +1,13 @@
-//! Says what a planted bug has changed in one step, by repeating the run with a correct node in that step.
+//! Says what a planted bug has changed in one step, by comparing it with the step of a correct node.
 
 use crate::text::told::{Action, ActionKind, Teller, in_a_row, is_step};
 use serde_json::{Map, Value};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::correction::{Replaced, correct_from};
+use splitbrain_core::node::correction::Replaced;
 use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording};
-use splitbrain_scenario::{RunOptions, Runnable};
+use splitbrain_explain::correction::Corrected;
+use splitbrain_scenario::Runnable;
 
 /// The maximum number of actions that are named for each of the two nodes.
 const ACTIONS_MAX: usize = 2;
@@ -33,7 +34,7 @@ fn repetition_before(faulty: &Teller, line: usize) -> Option<usize> {
 
 fn of_step(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
     let Line { step, node: Some(node), .. } = faulty.recording.lines[line] else { return Vec::new() };
-    let (Some(recording), replaced) = correct_from(step, || again(ready, seed)) else {
+    let Some(Corrected { recording, replaced }) = Corrected::from_step(ready, seed, step) else {
         return Vec::new();
     };
     let correct = Teller::of(&recording, faulty.vocabulary);
@@ -96,17 +97,6 @@ fn other_event(faulty: &Teller, correct: &Recording, step: u64) -> Option<String
 
 fn is_same_event(one: &Line, other: &Line) -> bool {
     (one.node, &one.what) == (other.node, &other.what)
-}
-
-fn again(ready: &dyn Runnable, seed: u64) -> Option<Recording> {
-    let file = &ready.scenario().file;
-    if file.schedule.is_none() {
-        return ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) }).recording;
-    }
-    // A correct node makes later lines impossible, which must not change the revision that plays them.
-    let mut replay = ready.steps(0).ok()?;
-    replay.end_in_calm(file.expect.stalls.is_some());
-    replay.play(&Vec::from_iter(0..replay.count()), true).recording
 }
 
 fn steps_from(recording: &Recording, step: u64) -> impl Iterator<Item = usize> {
