@@ -12,6 +12,7 @@
 use crate::shrink::Reason;
 use job::{Job, RunResult, kind_of};
 use splitbrain_core::node::actor::{Review, Usage};
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
@@ -182,9 +183,9 @@ impl Hunt<'_> {
         let limits =
             [vec![format!("{nodes} node{}", if nodes == 1 { "" } else { "s" })], design.assumptions_in_words()];
 
-        let mut lines = Vec::from_iter(self.review.exercised.iter().map(|what| format!("exercised  {what}")));
-        lines.extend(self.explored.values().map(|orders| format!("explored   {orders}")));
-        lines.push(format!("limits     {}", limits.concat().join("; ")));
+        let mut lines = Vec::from_iter(self.review.exercised.iter().map(|what| Sheet::line("exercised", what)));
+        lines.extend(self.explored.values().map(|orders| Sheet::line("explored", orders)));
+        lines.push(Sheet::line("limits", limits.concat().join("; ")));
         lines
     }
 

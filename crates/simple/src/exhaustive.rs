@@ -9,6 +9,7 @@ use crate::show::{Shown, show};
 use crate::{Actor, Cluster, Failure, FailureKind, Passed};
 use splitbrain_core::interned::intern;
 use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_search::explore::{
     self, Clients, Ended, Findings, Messages, Options, Report, Search, Violation, explore_with,
 };
@@ -73,7 +74,7 @@ fn in_words(bounds: &explore::Bounds, setup: &Setup, has_constraint: bool) -> St
     if has_constraint {
         limits += "; only states within the `constraint`";
     }
-    format!("\nrequests   {}\nlimits     {limits}", bounds.requests_in_words())
+    format!("\n{}\n{}", Sheet::line("requests", bounds.requests_in_words()), Sheet::line("limits", limits))
 }
 
 /// Returns every way in which the clients can choose their nodes.

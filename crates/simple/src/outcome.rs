@@ -1,6 +1,7 @@
 //! The result of a sweep, a hunt or an exhaustive search.
 
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use std::fmt;
 use std::path::PathBuf;
 
@@ -24,7 +25,7 @@ pub struct Passed {
 impl fmt::Display for Passed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let tried = if self.seeds > 0 { count(self.seeds, "seed") } else { count(self.states, "state") };
-        write!(f, "passed     {tried}, {}{}", count(self.steps, "step"), self.bounds)
+        f.write_str(&Sheet::line("passed", format!("{tried}, {}{}", count(self.steps, "step"), self.bounds)))
     }
 }
 
@@ -106,23 +107,22 @@ impl fmt::Display for FailureKind {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let labelled = |label: &str, text: &str| format!("{label:10} {text}");
         let mut lines = Vec::new();
         for (place, evidence) in self.evidence.iter().enumerate() {
             let label = if place == 0 { self.kind.to_string() } else { String::new() };
-            lines.push(labelled(&label, evidence));
+            lines.push(Sheet::line(&label, evidence));
         }
         for (place, line) in self.story.iter().enumerate() {
-            lines.push(labelled(if place == 0 { "story" } else { "" }, line));
+            lines.push(Sheet::line(if place == 0 { "story" } else { "" }, line));
         }
 
         if !self.steps.is_empty() {
             lines.push("steps".to_owned());
             lines.extend(self.steps.iter().cloned());
         }
-        lines.extend(self.seed.map(|seed| labelled("seed", &format!("{seed}: {SEED_VARIABLE}={seed} repeats it"))));
-        lines.extend(self.page.iter().map(|page| labelled("page", &page.display().to_string())));
-        lines.extend(self.page_error.iter().map(|why| labelled("page", why)));
+        lines.extend(self.seed.map(|seed| Sheet::line("seed", format!("{seed}: {SEED_VARIABLE}={seed} repeats it"))));
+        lines.extend(self.page.iter().map(|page| Sheet::line("page", page.display())));
+        lines.extend(self.page_error.iter().map(|why| Sheet::line("page", why)));
         f.write_str(joined(lines).trim_end())
     }
 }

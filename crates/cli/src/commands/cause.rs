@@ -11,6 +11,7 @@ use crate::shared::workers::workers;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_explain::explanation::{BUDGET, Explanation};
@@ -68,7 +69,10 @@ pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8
     }
 
     let mut lines = heading(&scenario, &failure.reason, &failure.evidence);
-    lines.extend([format!("futures    {} after each step, with the same planned faults", args.futures), String::new()]);
+    lines.extend([
+        Sheet::line("futures", format!("{} after each step, with the same planned faults", args.futures)),
+        String::new(),
+    ]);
     lines.extend(text::table(&branchings, args.futures));
     lines.extend([String::new(), conclusion]);
     lines.extend(rises.into_iter().map(|line| format!("  {line}")));
@@ -106,7 +110,7 @@ fn of_schedule(Opened { scenario, ready, .. }: &Opened, as_json: bool) -> Result
     }
 
     let mut lines = heading(scenario, &reason, &evidence);
-    lines.push(format!("cause      {conclusion}"));
+    lines.push(Sheet::line("cause", conclusion));
     lines.extend(schedule::story_of(&steps, scenario.file.nodes));
     print(&joined(lines)).map(|()| code)
 }
@@ -116,7 +120,7 @@ fn heading(scenario: &Scenario, reason: &Reason, evidence: &str) -> Vec<String> 
     vec![
         format!("{}: {}", scenario.id, scenario.file.about),
         String::new(),
-        format!("verdict    {verdict}: {evidence}"),
+        Sheet::line("verdict", format!("{verdict}: {evidence}")),
     ]
 }
 

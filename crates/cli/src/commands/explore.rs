@@ -12,6 +12,7 @@ use crate::shared::workers::threads;
 use crate::shared::write::write_files;
 use crate::shared::{read, set_aside};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::files::scenario;
 use splitbrain_report::text::explored::{counterexample, json_with, text_with};
@@ -75,7 +76,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
         }
     }
     if !args.json {
-        print(&joined([String::new(), format!("verdict    {verdict}")]))?;
+        print(&joined([String::new(), Sheet::line("verdict", verdict)]))?;
     }
     Ok(code)
 }

@@ -22,6 +22,7 @@ use known::Known;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::run::interrupt;
 use splitbrain_explain::examined::Examined;
 use splitbrain_explain::smallest::Shrunk;
@@ -239,8 +240,7 @@ fn report(
     let mut files = text::files(hunted);
     let print_hunt = |files: &mut Vec<String>, shrunk: Option<usize>| {
         print_report(&text::text(entry, scenario, candidates, (hunted, &examined), (args.all, args.verbose), shrunk))?;
-        let repeat =
-            (args.verbose || hunted.found.is_empty()).then(|| ["".to_owned(), format!("repeat     {command}")]);
+        let repeat = (args.verbose || hunted.found.is_empty()).then(|| ["".to_owned(), Sheet::line("repeat", command)]);
         print(&joined(files.drain(..).chain(repeat.into_iter().flatten())))
     };
     if args.json {

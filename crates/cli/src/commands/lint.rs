@@ -9,6 +9,7 @@ use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, listen};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{command_on, text_with};
@@ -60,6 +61,6 @@ pub(crate) fn run(catalog: &Catalog, args: &LintArgs, quiet: bool) -> Result<u8,
         return print_json(&report).map(|()| 0);
     }
     let found = format!("{count} seeds with {steps} steps: every handler did the same a second time");
-    print(&joined([format!("verdict    pass: {found}")]))?;
+    print(&joined([Sheet::line("verdict", format!("pass: {found}"))]))?;
     Ok(0)
 }

@@ -11,6 +11,7 @@ use crate::shared::{failures, read};
 use serde_json::{Value, json};
 use splitbrain_core::node::host::{Access, Inputs};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_report::files::failure::FailureFile;
 use splitbrain_report::text::run::{permission, program, quoted_path};
 use splitbrain_report::text::table::{count, number};
@@ -116,10 +117,13 @@ fn listing(entries: &[Entry], path: &Path, size: usize) -> Vec<String> {
     let (bytes, others) = (files.iter().map(|(_, size)| size).sum(), (entries.len() - files.len()) as u64);
     lines.extend([
         String::new(),
-        format!("packed     {} with {} bytes, as listed above", count(files.len() as u64, "file"), number(bytes)),
-        format!("           the names and sizes of {} further files, folders and links", number(others)),
-        format!("written    {}: {} bytes", path.display(), number(size as u64)),
-        format!("repeat     {} replay {}{}", program(), quoted_path(&path.to_string_lossy()), permission()),
+        Sheet::line(
+            "packed",
+            format!("{} with {} bytes, as listed above", count(files.len() as u64, "file"), number(bytes)),
+        ),
+        Sheet::line("", format!("the names and sizes of {} further files, folders and links", number(others))),
+        Sheet::line("written", format!("{}: {} bytes", path.display(), number(size as u64))),
+        Sheet::line("repeat", format!("{} replay {}{}", program(), quoted_path(&path.to_string_lossy()), permission())),
     ]);
     lines
 }

@@ -11,6 +11,7 @@ use crate::shared::provenance::stamped;
 use crate::shared::set_aside;
 use crate::shared::signals::EXIT_CODE;
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_report::page::Session;
 use splitbrain_report::text::run::command;
 
@@ -35,8 +36,8 @@ pub(crate) fn run(catalog: &Catalog, args: &PlayArgs) -> Result<u8, Failure> {
     print(&joined([
         &command("play", &opened.scenario, seed),
         "",
-        &format!("open       {}", server.url),
-        "           only this machine can reach it; Ctrl-C ends it, and forgets the branches that are not saved",
+        &Sheet::line("open", &server.url),
+        &Sheet::line("", "only this machine can reach it; Ctrl-C ends it, and forgets the branches that are not saved"),
     ]))?;
 
     // Runs stay on this thread, one after another.

@@ -8,6 +8,7 @@ use crate::shared::progress::Progress;
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{Destination, Format, Kind, claim, write_files};
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::Unmeasured;
 use splitbrain_experiment::profile::{Gauge, Profile, Stress, Subject};
@@ -61,7 +62,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
         print_data(&profiled::json(&profile, &written))?;
     } else {
         print(&profiled::text(&profile, &written[..1]))?;
-        print("           next to it are its pictures as SVG and PNG, and its numbers as CSV\n")?;
+        print(&Sheet::line("", "next to it are its pictures as SVG and PNG, and its numbers as CSV\n"))?;
     }
     Ok(verdict(&profile).exit_code())
 }

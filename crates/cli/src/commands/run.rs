@@ -19,6 +19,7 @@ use losses::count_losses;
 use reasons::add_reasons;
 use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
@@ -101,9 +102,9 @@ fn keep_verdict(scenario: &Scenario, seed: u64, finished: &Finished, as_json: bo
     let short = if as_json {
         format!("{:#}\n", serde_json::json!({ "scenario": scenario.id, "seed": seed.to_string(), "verdict": verdict }))
     } else {
-        let mut lines = vec![format!("verdict    {}", verdict.kind)];
-        lines.extend(verdict.reasons.iter().map(|reason| format!("           {reason}")));
-        lines.push(format!("repeat     {}", text::command("run", scenario, seed)));
+        let mut lines = vec![Sheet::line("verdict", &verdict.kind)];
+        lines.extend(verdict.reasons.iter().map(|reason| Sheet::line("", reason)));
+        lines.push(Sheet::line("repeat", text::command("run", scenario, seed)));
         joined(lines)
     };
     if_stuck(move || {

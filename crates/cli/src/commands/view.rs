@@ -9,6 +9,7 @@ use crate::shared::output::{Failure, print};
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{Format, claim, write_files};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
@@ -59,19 +60,19 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let path = destination.path().display().to_string();
     // The picture of a failure numbers its own steps.
     let steps = failure.is_none().then(|| format!(": {} steps", number(finished.summary.last_step())));
-    let mut lines = vec![format!("written    {}{}", quoted_path(&path), steps.unwrap_or_default())];
+    let mut lines = vec![Sheet::line("written", format!("{}{}", quoted_path(&path), steps.unwrap_or_default()))];
     if let Some(divergence) = &divergence {
         lines.push(format!("difference from step {} on, where the page opens", number(divergence.step())));
     } else if let Some(headline) = failure {
-        lines.push(format!("failure    the page opens with its steps: {headline}"));
+        lines.push(Sheet::line("failure", format!("the page opens with its steps: {headline}")));
     }
     if let Ending::Unplayable(line) = &finished.summary.ending {
         lines.push(format!("unplayable the page ends before {line}"));
     }
     if interrupt::is_set() {
-        lines.push("           the command was interrupted, so the page may show only a part of the run".to_owned());
+        lines.push(Sheet::line("", "the command was interrupted, so the page may show only a part of the run"));
     }
-    lines.push("           open the file in a browser; it needs no server and no network".to_owned());
+    lines.push(Sheet::line("", "open the file in a browser; it needs no server and no network"));
     print(&joined(lines))?;
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
 }

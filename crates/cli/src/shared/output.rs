@@ -4,6 +4,7 @@
 use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use splitbrain_core::spec::escape;
+use splitbrain_core::spec::sheet::Sheet;
 pub(crate) use splitbrain_core::text::plain;
 use splitbrain_report::text::problems;
 use splitbrain_scenario::ScenarioError;
@@ -83,7 +84,7 @@ fn coloured(line: &str) -> String {
         _ if verdict.starts_with("vacuous") || verdict.starts_with("undecided") => 33,
         _ => 31,
     };
-    format!("verdict    \x1b[1;{colour}m{verdict}\x1b[0m")
+    Sheet::line("verdict", format!("\x1b[1;{colour}m{verdict}\x1b[0m"))
 }
 
 /// Returns whether a stream shows colours. That depends on the terminal, `NO_COLOR` and `CLICOLOR_FORCE`.

@@ -7,6 +7,7 @@ use crate::shared::write::{Destination, Format, claim, write_files};
 use serde_json::{Value, json};
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_explain::smallest::{Failing, Shrunk};
 use splitbrain_report::files::scenario::text;
 use splitbrain_report::files::smallest::{concise, summary};
@@ -41,16 +42,16 @@ pub(crate) fn show(
     } else if let Err(why) = claim(&usual, Format::Shrunk).and_then(|file| write(scenario, shrunk, &file)) {
         // Nobody has asked for this file, so it must not change the exit code.
         warn_once(format!("{why}; --out chooses another file"));
-        return print(&joined([format!("repeat     {}", command("run", scenario, shrunk.original.seed()))]));
+        return print(&joined([Sheet::line("repeat", command("run", scenario, shrunk.original.seed()))]));
     }
 
     let path = out.map_or(usual.as_path(), Destination::path);
     let (path, program, permission) = (quoted_path(&path.display().to_string()), program(), permission());
     print(&joined([
-        format!("written    {path}"),
-        format!("repeat     {program} run {path}{permission}"),
-        format!("trace      {program} trace {path} --why{permission}"),
-        format!("view       {program} view {path}{permission}"),
+        Sheet::line("written", &path),
+        Sheet::line("repeat", format!("{program} run {path}{permission}")),
+        Sheet::line("trace", format!("{program} trace {path} --why{permission}")),
+        Sheet::line("view", format!("{program} view {path}{permission}")),
     ]))
 }
 

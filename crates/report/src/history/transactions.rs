@@ -9,6 +9,7 @@ use splitbrain_consistency::transactions::{
 };
 use splitbrain_core::node::{SortedMap, SortedSet};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_scenario::VerdictKind;
 
 /// Returns the models that a history has the information for.
@@ -77,13 +78,16 @@ pub fn checked(history: &History, report: &Report, asked: Option<Model>) -> Chec
 /// asked for a model, only the anomalies that violate it are shown in detail, and the others by name.
 pub fn text(history: &History, report: &Report, asked: Option<Model>) -> String {
     let of = |ending| number(history.count(ending) as u64);
-    let mut lines = vec![format!(
-        "history    {} over {}: {} committed, {} aborted, {} of unknown outcome",
-        count(history.len() as u64, "transaction"),
-        count(history.keys() as u64, "key"),
-        of(Ending::Committed),
-        of(Ending::Aborted),
-        of(Ending::Unknown)
+    let mut lines = vec![Sheet::line(
+        "history",
+        format!(
+            "{} over {}: {} committed, {} aborted, {} of unknown outcome",
+            count(history.len() as u64, "transaction"),
+            count(history.keys() as u64, "key"),
+            of(Ending::Committed),
+            of(Ending::Aborted),
+            of(Ending::Unknown)
+        ),
     )];
     let (detailed, named) = split(report, asked);
     for finding in detailed {
@@ -96,7 +100,7 @@ pub fn text(history: &History, report: &Report, asked: Option<Model>) -> String 
     let named = named.iter().filter(|finding| !matches!(finding.anomaly.kind, Kind::NoOrder(_)));
     let names: Vec<String> = named.map(|finding| finding.anomaly.to_string()).collect();
     if !names.is_empty() {
-        lines.push(format!("also       {}", names.join(", ")));
+        lines.push(Sheet::line("also", names.join(", ")));
     }
     let violated = report.violated();
     let weakest = violated.iter().filter(|model| !model.weaker().iter().any(|weaker| violated.contains(weaker)));
@@ -106,19 +110,19 @@ pub fn text(history: &History, report: &Report, asked: Option<Model>) -> String 
         wanted.filter(|model| report.standing(*model) == Standing::Undecided).map(Model::name).collect();
     let strongest: Vec<&str> = report.strongest().into_iter().map(Model::name).collect();
     if !strongest.is_empty() || violated.len() == MODELS.len() {
-        lines.push(format!(
-            "holds      {}",
-            if strongest.is_empty() { "nothing".to_owned() } else { strongest.join(", ") }
+        lines.push(Sheet::line(
+            "holds",
+            &if strongest.is_empty() { "nothing".to_owned() } else { strongest.join(", ") },
         ));
     }
     let stronger = if violated.len() > weakest.len() { ", and all stronger models" } else { "" };
-    lines.extend((!weakest.is_empty()).then(|| format!("violated   {}{stronger}", weakest.join(", "))));
+    lines.extend((!weakest.is_empty()).then(|| Sheet::line("violated", format!("{}{stronger}", weakest.join(", ")))));
     if !open.is_empty() {
-        lines.push(format!("undecided  {}", open.join(", ")));
-        lines.extend(report.doubts.iter().map(|doubt| format!("           {doubt}")));
+        lines.push(Sheet::line("undecided", open.join(", ")));
+        lines.extend(report.doubts.iter().map(|doubt| Sheet::line("", doubt)));
     }
     if let Some(model) = asked {
-        lines.push(format!("verdict    {model}: {}", word(report.standing(model))));
+        lines.push(Sheet::line("verdict", format!("{model}: {}", word(report.standing(model)))));
     }
     joined(lines)
 }

@@ -5,6 +5,7 @@ use crate::text::table::{columns, number};
 use crate::text::trace::one;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_scenario::Divergence;
@@ -111,5 +112,5 @@ fn row(name: &str, with: String, without: String) -> Vec<String> {
 fn text(rows: &[Vec<String>]) -> String {
     let lines = columns(rows);
     let lines = lines.iter().enumerate();
-    lines.map(|(place, line)| format!("{:<10} {line}\n", if place == 0 { "compared" } else { "" })).collect()
+    lines.map(|(place, line)| Sheet::line(if place == 0 { "compared" } else { "" }, line) + "\n").collect()
 }

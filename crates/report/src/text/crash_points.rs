@@ -3,6 +3,7 @@
 use crate::text::run::command;
 use crate::text::table::{columns, count, number};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_scenario::{Scenario, VerdictKind};
 use splitbrain_search::crash_points::{CrashPoint, Crashed, StepKind};
 
@@ -25,10 +26,10 @@ pub fn text(scenario: &Scenario, seed: u64, points: &[CrashPoint], crashed: &[Cr
     let mut lines = vec![
         format!("{}: {}", scenario.id, scenario.file.about),
         String::new(),
-        format!("verdict    {verdict}"),
-        format!("crashes    {} from seed {seed}, each at another point", count(all.len() as u64, "run")),
+        Sheet::line("verdict", verdict),
+        Sheet::line("crashes", format!("{} from seed {seed}, each at another point", count(all.len() as u64, "run"))),
     ];
-    lines.extend(idle.iter().map(|bug| format!("{:11}the planted bug `{bug}` took effect in no run", "")));
+    lines.extend(idle.iter().map(|bug| Sheet::line("", format!("the planted bug `{bug}` took effect in no run"))));
     lines.push(String::new());
     lines.extend(kinds(&all));
     let mut known = Vec::new();
@@ -44,8 +45,8 @@ pub fn text(scenario: &Scenario, seed: u64, points: &[CrashPoint], crashed: &[Cr
         lines.extend([
             String::new(),
             format!("{what}: {}", count(times, "run")),
-            format!("  seen     {evidence}"),
-            format!("  repeat   {}", command("run", &failing, seed)),
+            Sheet::item("seen", evidence),
+            Sheet::item("repeat", command("run", &failing, seed)),
         ]);
     }
     (verdict, joined(lines))

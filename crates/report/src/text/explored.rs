@@ -3,6 +3,7 @@
 use crate::text::table::{count, number};
 use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_scenario::{Expect, Scenario};
 use splitbrain_search::explore::{
     Bounds, EVENTUALLY, Ended, Exploration, Explored, Findings, Options, Report, Violation,
@@ -45,26 +46,31 @@ fn summary(scenario: &Scenario, exploration: &Exploration) -> Vec<String> {
     vec![
         format!("{}: {}", scenario.id, scenario.file.about),
         String::new(),
-        "searched   every interleaving of the cluster; the scenario's faults, workload and times are ignored"
-            .to_owned(),
-        format!("constraint {} ({} outside it)", exploration.constraint, count(report.beyond as u64, "state")),
-        format!(
-            "found      {}, {} generated, depth {}, {} of nodes, {} handler runs",
-            count(report.distinct as u64, "distinct state"),
-            number(report.generated),
-            report.depth,
-            count(report.local_states as u64, "state"),
-            number(report.runs),
+        Sheet::line(
+            "searched",
+            "every interleaving of the cluster; the scenario's faults, workload and times are ignored",
         ),
-        format!(
-            "reached    {}",
-            match (report.reached.is_empty(), report.beyond_start) {
+        format!("constraint {} ({} outside it)", exploration.constraint, count(report.beyond as u64, "state")),
+        Sheet::line(
+            "found",
+            format!(
+                "{}, {} generated, depth {}, {} of nodes, {} handler runs",
+                count(report.distinct as u64, "distinct state"),
+                number(report.generated),
+                report.depth,
+                count(report.local_states as u64, "state"),
+                number(report.runs),
+            ),
+        ),
+        Sheet::line(
+            "reached",
+            &match (report.reached.is_empty(), report.beyond_start) {
                 (true, _) => "no fact".to_owned(),
                 (false, true) => report.reached.join(", "),
                 (false, false) => format!("{}, all at the start", report.reached.join(", ")),
-            }
+            },
         ),
-        format!("ended      {ended}"),
+        Sheet::line("ended", ended),
     ]
 }
 
@@ -74,36 +80,43 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
     const WITH_FEWER_REQUESTS: &str = "nodes without requests may be: try `--requests-at n1`";
 
     let mut lines = vec![
-        format!("requests   {}", findings.bounds.requests_in_words()),
-        format!("limits     {}", findings.bounds.limits_in_words()),
+        Sheet::line("requests", findings.bounds.requests_in_words()),
+        Sheet::line("limits", findings.bounds.limits_in_words()),
     ];
     if let Some(length) = findings.bounds.start {
         let ignored = "without its times, syncs, cuts and lost replies";
-        lines.insert(0, format!("start      the end of the schedule of {}, {ignored}", count(length as u64, "line")));
+        lines.insert(
+            0,
+            Sheet::line("start", format!("the end of the schedule of {}, {ignored}", count(length as u64, "line"))),
+        );
     }
-    lines.extend(findings.review.exercised.iter().map(|what| format!("exercised  {what}")));
-    lines.extend(findings.review.untested.iter().map(|what| format!("untested   {what}")));
+    lines.extend(findings.review.exercised.iter().map(|what| Sheet::line("exercised", what)));
+    lines.extend(findings.review.untested.iter().map(|what| Sheet::line("untested", what)));
     if !findings.unchecked.is_empty() && findings.report.violation.is_none() {
-        lines.push(format!("untested   `{}`; `--eventually` tests that", findings.unchecked.join("`, `")));
+        lines
+            .push(Sheet::line("untested", format!("`{}`; `--eventually` tests that", findings.unchecked.join("`, `"))));
     }
     if findings.has_lazy_writes && findings.report.violation.is_none() {
-        lines.push("untested   the loss of records that nodes do not wait for; `hunt` tests that".to_owned());
+        lines.push(Sheet::line("untested", "the loss of records that nodes do not wait for; `hunt` tests that"));
     }
     if let Some(most) = options.in_flight {
-        lines.push(format!("network    at most {} in flight; the others are lost", count(most.into(), "message")));
+        lines.push(Sheet::line(
+            "network",
+            format!("at most {} in flight; the others are lost", count(most.into(), "message")),
+        ));
     }
     if options.symmetry {
         let group = |nodes: &Vec<NodeId>| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
         let groups: Vec<String> = findings.interchangeable.iter().map(group).collect();
         lines.push(match groups.is_empty() {
-            true if options.requests_at.is_empty() => format!("symmetry   {NONE}; {WITH_FEWER_REQUESTS}"),
-            true => format!("symmetry   {NONE}"),
-            false => format!("symmetry   {} are interchangeable", groups.join(" and, separately, ")),
+            true if options.requests_at.is_empty() => Sheet::line("symmetry", format!("{NONE}; {WITH_FEWER_REQUESTS}")),
+            true => Sheet::line("symmetry", NONE),
+            false => Sheet::line("symmetry", format!("{} are interchangeable", groups.join(" and, separately, "))),
         });
     }
     if let Some(most) = findings.histories.iter().map(|(_, histories)| *histories).max() {
         let checks: Vec<&str> = findings.histories.iter().map(|(check, _)| *check).collect();
-        lines.push(format!("histories  {} checked for {}", number(most), checks.join(", ")));
+        lines.push(Sheet::line("histories", format!("{} checked for {}", number(most), checks.join(", "))));
     }
     if options.eventually {
         let messages = match options.losses {
@@ -111,15 +124,19 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
             losses => format!("all messages but {losses} arrive"),
         };
         let crashed = if findings.bounds.fair_restarts { "restart" } else { "may stay down" };
-        lines.push(format!("fairness   timers fire, {messages} at nodes that are up, and crashed nodes {crashed}"));
-        lines.push(format!("waiting    running nodes wait in {}", count(findings.waiting as u64, "state")));
+        lines.push(Sheet::line(
+            "fairness",
+            format!("timers fire, {messages} at nodes that are up, and crashed nodes {crashed}"),
+        ));
+        lines
+            .push(Sheet::line("waiting", format!("running nodes wait in {}", count(findings.waiting as u64, "state"))));
     }
     lines
 }
 
 fn violation(report: &Report, cycle_start: Option<usize>) -> Vec<String> {
     let Some(Violation { invariant, evidence, schedule }) = &report.violation else { return Vec::new() };
-    let mut lines = vec![String::new(), format!("violated   {invariant}: {evidence}")];
+    let mut lines = vec![String::new(), Sheet::line("violated", format!("{invariant}: {evidence}"))];
     let Some(start) = cycle_start else {
         lines.push("schedule".to_owned());
         lines.extend(indented(schedule));
@@ -130,8 +147,8 @@ fn violation(report: &Report, cycle_start: Option<usize>) -> Vec<String> {
     lines.push("prefix".to_owned());
     lines.extend(indented(prefix));
     lines.push(match cycle.is_empty() {
-        true => "cycle      empty: the running nodes have nothing left to do".to_owned(),
-        false => "cycle      these steps can repeat forever".to_owned(),
+        true => Sheet::line("cycle", "empty: the running nodes have nothing left to do"),
+        false => Sheet::line("cycle", "these steps can repeat forever"),
     });
     lines.extend(indented(cycle));
     lines

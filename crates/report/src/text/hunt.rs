@@ -78,8 +78,8 @@ pub fn text(
         sheet.gap();
         sheet.block([
             format!("undecided: {}", count(undecided_seeds(hunt), "seed")),
-            format!("  seen     {}", undecided.why),
-            format!("  repeat   {}", run_command("run", undecided.drawn.scenario(), undecided.seed)),
+            Sheet::item("seen", &undecided.why),
+            Sheet::item("repeat", run_command("run", undecided.drawn.scenario(), undecided.seed)),
         ]);
     }
     // After the first failure, most plans and places have hardly been tried.
@@ -339,41 +339,44 @@ fn failure(
     let scenario = found.drawn.scenario();
     let mut lines = vec![format!("{what}: {}", count(seeds, "seed"))];
     let is_in_answer = hunt.found.len() == 1 && !hunt.is_allowed(index);
-    lines.extend((verbose || !is_in_answer).then(|| format!("  seen     {}", evidence(found))));
-    lines.extend(strikes.iter().map(|strike| format!("  strike   {strike}")));
-    lines.extend(found.cause.iter().map(|cause| format!("  cause    {cause}")));
+    lines.extend((verbose || !is_in_answer).then(|| Sheet::item("seen", evidence(found))));
+    lines.extend(strikes.iter().map(|strike| Sheet::item("strike", strike)));
+    lines.extend(found.cause.iter().map(|cause| Sheet::item("cause", cause)));
     for (place, line) in examined.into_iter().flat_map(machines::stack).enumerate() {
-        lines.push(format!("  {:<8} {line}", if place == 0 { "stack" } else { "" }));
+        lines.push(Sheet::item(if place == 0 { "stack" } else { "" }, line));
     }
-    lines.extend(examined.into_iter().flat_map(machines::losses).map(|loss| format!("  disk     {loss}")));
-    lines.extend(examined.and_then(machines::file_systems).map(|models| format!("  models   {models}")));
+    lines.extend(examined.into_iter().flat_map(machines::losses).map(|loss| Sheet::item("disk", loss)));
+    lines.extend(examined.and_then(machines::file_systems).map(|models| Sheet::item("models", models)));
     if !verbose {
         return lines;
     }
     let (after, plans) = (count(found.after, "seed"), plans.join(", "));
     match seeds {
-        1 => lines.push(format!("  after    {after}, with the plan {plans}")),
-        _ => lines.extend([format!("  after    {after}"), format!("  plans    {plans}")]),
+        1 => lines.push(Sheet::item("after", format!("{after}, with the plan {plans}"))),
+        _ => lines.extend([Sheet::item("after", after), Sheet::item("plans", plans)]),
     }
-    lines.extend(drawn(scenario).map(|drawn| format!("  drawn    {drawn}")));
+    lines.extend(drawn(scenario).map(|drawn| Sheet::item("drawn", drawn)));
     lines
 }
 
 fn commands(hunt: &Hunt, index: usize, will_shrink: bool) -> Vec<String> {
     let found = &hunt.found[index];
     let command = |verb| run_command(verb, found.drawn.scenario(), found.seed);
-    let repeat = format!("  repeat   {}", command("run"));
+    let repeat = Sheet::item("repeat", command("run"));
     let mut lines = match will_shrink {
-        false => vec![repeat, format!("  trace    {} --why", command("trace"))],
+        false => vec![repeat, Sheet::item("trace", format!("{} --why", command("trace")))],
         // Shrinking servers takes minutes, for which the user may not wait.
         true if found.drawn.kind().shrinks_by_time => vec![repeat],
-        true => vec![format!("  seed     {}", found.seed)],
+        true => vec![Sheet::item("seed", found.seed)],
     };
     if let Some(Some(filed)) = hunt.filed.get(index).filter(|_| hunt.found.len() > 1) {
-        lines.push(format!("  file     {}", filed.path.display()));
+        lines.push(Sheet::item("file", filed.path.display()));
     }
     if let Some(Found { reason, after, .. }) = explanation_of(index, hunt).map(|other| &hunt.found[other]) {
-        lines.push(format!("  compare  `{}` after {} may be the same bug", reason.check, count(*after, "seed")));
+        lines.push(Sheet::item(
+            "compare",
+            format!("`{}` after {} may be the same bug", reason.check, count(*after, "seed")),
+        ));
     }
     lines
 }

@@ -5,6 +5,7 @@ use crate::text::run::{self, program, quoted, quoted_path};
 use crate::text::table::{count, left_aligned};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_experiment::USUAL_SEEDS;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, ProfiledRun, Stress};
 use splitbrain_scenario::{USUAL_DEADLINE, USUAL_RATE};
@@ -112,15 +113,15 @@ pub fn text(profile: &Profile, written: &[PathBuf]) -> String {
         }
     }
 
-    let mut lines = vec![format!("profile    {}", method(profile).join("; "))];
+    let mut lines = vec![Sheet::line("profile", method(profile).join("; "))];
     lines.extend([
-        "           a cluster stops serving if it is available for less than half of this time".to_owned(),
+        Sheet::line("", "a cluster stops serving if it is available for less than half of this time"),
         String::new(),
     ]);
     lines.extend(left_aligned(&rows));
     lines.push(String::new());
     lines.extend(commands);
-    lines.extend(written.iter().map(|path| format!("written    {}", path.display())));
+    lines.extend(written.iter().map(|path| Sheet::line("written", path.display())));
     joined(lines)
 }
 

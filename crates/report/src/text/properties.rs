@@ -2,6 +2,7 @@
 
 use crate::text::table::count;
 use serde_json::{Value, json};
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_core::spec::sometimes::{Property, PropertyKind, Sometimes};
 
 fn result(property: Property) -> &'static str {
@@ -34,7 +35,7 @@ pub fn table(all: &Sometimes, is_search: bool) -> Vec<String> {
     let labels = std::iter::once("properties").chain(std::iter::repeat(""));
     labels
         .zip(rows)
-        .map(|(label, [result, kind, name])| format!("{label:<10} {result:<results$}  {kind:<kinds$}  {name}"))
+        .map(|(label, [result, kind, name])| Sheet::line(label, format!("{result:<results$}  {kind:<kinds$}  {name}")))
         .collect()
 }
 

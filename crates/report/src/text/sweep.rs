@@ -176,7 +176,7 @@ fn nondeterminism(scenario: &Scenario, twice: &Repeated) -> Vec<String> {
     lines.push(format!("  seed {seed}: {says}"));
     lines.extend(twice::lines(difference).into_iter().map(|line| format!("    {line}")));
     let seed = seed.parse().unwrap_or(0);
-    lines.push(format!("  repeat   {}", command_with("run", scenario, seed, " --twice")));
+    lines.push(Sheet::item("repeat", command_with("run", scenario, seed, " --twice")));
     lines
 }
 
@@ -219,13 +219,16 @@ fn failure(scenario: &Scenario, group: &Group, vocabulary: &Vocabulary) -> Vec<S
     let kind = if group.kind == VerdictKind::Stalled { String::new() } else { format!("{} ", group.kind) };
     let mut lines = vec![format!("{kind}{}: {} ({named})", group.cause, count(group.count, "seed"))];
     for (place, reason) in group.evidence.iter().take(REASONS_SHOWN).enumerate() {
-        lines.push(format!("  {:<8} {}", if place == 0 { "seen" } else { "" }, vocabulary.spell(reason)));
+        lines.push(Sheet::item(if place == 0 { "seen" } else { "" }, vocabulary.spell(reason)));
     }
     if group.evidence.len() > REASONS_SHOWN {
-        lines.push(format!("           and {}", count((group.evidence.len() - REASONS_SHOWN) as u64, "more reason")));
+        lines.push(Sheet::line(
+            "",
+            format!("and {}", count((group.evidence.len() - REASONS_SHOWN) as u64, "more reason")),
+        ));
     }
     lines.push(format!("  shortest {}, in {}", command("run", scenario, seed), count(group.shortest_steps, "step")));
     let why = if matches!(group.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
-    lines.push(format!("  trace    {}{why}", command("trace", scenario, seed)));
+    lines.push(Sheet::item("trace", format!("{}{why}", command("trace", scenario, seed))));
     lines
 }

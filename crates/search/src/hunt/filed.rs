@@ -1,6 +1,7 @@
 //! How a failure relates to those that a folder has.
 
 use serde::Serialize;
+use splitbrain_core::spec::sheet::Sheet;
 use std::fmt;
 use std::path::PathBuf;
 
@@ -50,7 +51,7 @@ impl fmt::Display for Filed {
             Standing::Regressed => "regressed",
             Standing::MoreFrequent => "frequent",
         };
-        write!(f, "{word:<10} {}", self.path.display())?;
+        f.write_str(&Sheet::line(word, self.path.display()))?;
         self.remark.iter().try_for_each(|remark| write!(f, " ({remark})"))
     }
 }

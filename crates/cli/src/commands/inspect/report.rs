@@ -3,6 +3,7 @@
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::inspection::{Core, Findings, Point};
 use splitbrain_core::spec::escape::{QUOTE, joined};
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_report::text::run::quoted;
 use splitbrain_report::text::table::{count, number};
@@ -18,21 +19,23 @@ fn point(Point { time, step }: Point) -> String {
 }
 
 pub(super) fn lines(nodes: &[NodeId], findings: &Findings, whole: Option<&Summary>, folder: &Path) -> Vec<String> {
-    let mut lines = vec![format!("stopped    after {}", point(findings.end))];
+    let mut lines = vec![Sheet::line("stopped", format!("after {}", point(findings.end)))];
     let first_line = |text: &str| text.split(QUOTE).next().unwrap_or_default().to_owned();
     lines.extend(match whole.map(|summary| &summary.ending) {
-        Some(Ending::Violated(it)) => Some(format!("violation  {}: {}", it.invariant, first_line(&it.evidence))),
-        Some(Ending::Stalled(reasons)) => Some(format!("stalled    {}", first_line(&reasons.join("; ")))),
-        Some(Ending::Undecided(why)) => Some(format!("undecided  {}", first_line(why))),
+        Some(Ending::Violated(it)) => {
+            Some(Sheet::line("violation", format!("{}: {}", it.invariant, first_line(&it.evidence))))
+        }
+        Some(Ending::Stalled(reasons)) => Some(Sheet::line("stalled", first_line(&reasons.join("; ")))),
+        Some(Ending::Undecided(why)) => Some(Sheet::line("undecided", first_line(why))),
         Some(Ending::Completed | Ending::Unplayable(_)) | None => None,
     });
 
     for &node in nodes {
         let own = folder.join(node.to_string());
-        lines.extend([String::new(), format!("{:<10} {}", node.to_string(), own.display())]);
+        lines.extend([String::new(), Sheet::line(&node.to_string(), own.display())]);
         lines.extend(files(node, findings));
         let runs = cores_of(node, findings).any(|core| !core.is_driver && core.end.is_none());
-        lines.extend((!runs).then(|| "  process  no server runs at this moment".to_owned()));
+        lines.extend((!runs).then(|| Sheet::item("process", "no server runs at this moment")));
         lines.extend(cores_of(node, findings).flat_map(|core| process(core, &own)));
     }
     lines
@@ -40,14 +43,14 @@ pub(super) fn lines(nodes: &[NodeId], findings: &Findings, whole: Option<&Summar
 
 fn files(node: NodeId, findings: &Findings) -> Vec<String> {
     if findings.booted.contains(&node) {
-        return vec!["  files    the node is down; `files` and `disk` have what its next start finds".to_owned()];
+        return vec![Sheet::item("files", "the node is down; `files` and `disk` have what its next start finds")];
     }
 
     let unsynced = Vec::from_iter(findings.unsynced.iter().filter(|(owner, _)| *owner == node).map(|(_, what)| what));
     let mut lines =
-        vec!["  files    `files` has what programs see, and `disk` what a power failure cannot take".to_owned()];
+        vec![Sheet::item("files", "`files` has what programs see, and `disk` what a power failure cannot take")];
     lines.extend(unsynced.iter().take(SHOWN).map(|what| format!("  unsynced {what}")));
-    lines.extend((unsynced.len() > SHOWN).then(|| format!("           and {} more", unsynced.len() - SHOWN)));
+    lines.extend((unsynced.len() > SHOWN).then(|| Sheet::line("", format!("and {} more", unsynced.len() - SHOWN))));
     lines
 }
 
@@ -67,17 +70,17 @@ fn heading(core: &Core) -> String {
 /// Shows the first thread, which is the one that has crashed or been struck.
 fn process(core: &Core, folder: &Path) -> Vec<String> {
     if core.is_driver {
-        return vec![format!("  driver   {}: `{}`", heading(core), core.name)];
+        return vec![Sheet::item("driver", format!("{}: `{}`", heading(core), core.name))];
     }
 
-    let mut lines = vec![format!("  process  {}", heading(core))];
+    let mut lines = vec![Sheet::item("process", heading(core))];
     if let Some([thread, frames @ ..]) = core.stacks.first().map(Vec::as_slice) {
-        lines.push(format!("           {thread}"));
-        lines.extend(frames.iter().take(SHOWN).map(|frame| format!("             {frame}")));
+        lines.push(Sheet::line("", thread));
+        lines.extend(frames.iter().take(SHOWN).map(|frame| Sheet::line("", format!("  {frame}"))));
         let is_partial = frames.len() > SHOWN || core.stacks.len() > 1;
-        lines.extend(is_partial.then(|| format!("           `{STACKS}` has all threads and frames")));
+        lines.extend(is_partial.then(|| Sheet::line("", format!("`{STACKS}` has all threads and frames"))));
     }
-    lines.push(format!("  debug    {}", debugger(core, folder)));
+    lines.push(Sheet::item("debug", debugger(core, folder)));
     lines
 }
 

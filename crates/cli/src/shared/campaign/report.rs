@@ -5,6 +5,7 @@ use crate::shared::output::{Failure, print_json, print_report};
 use crate::shared::signals::EXIT_CODE;
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::files::json::ENGINE;
 use splitbrain_report::text::run::{command_with, program};
@@ -28,8 +29,8 @@ pub(crate) struct Seen {
 fn lines_of(seen: &[Seen]) -> Vec<String> {
     let mut lines = Vec::new();
     for Seen { what, seeds, repeat } in seen {
-        lines.push(format!("failed     {what}: {}", count(*seeds, "seed")));
-        lines.extend(repeat.iter().map(|repeat| format!("  repeat   {repeat}")));
+        lines.push(Sheet::line("failed", format!("{what}: {}", count(*seeds, "seed"))));
+        lines.extend(repeat.iter().map(|repeat| Sheet::item("repeat", repeat)));
     }
     lines
 }
@@ -61,10 +62,10 @@ impl Session<'_> {
 
         let mut lines = vec![recorded.command.typed(&format!("--shard {shard}")), String::new()];
         let found = if verdict == VerdictKind::Pass { "no unexpected failure".to_owned() } else { verdict.to_string() };
-        lines.push(format!("shard      {} of {}: {found}", shard.number, shard.count));
-        lines.push(format!("seeds      {} ran, and {} were recorded before", number(ran), number(reused)));
+        lines.push(Sheet::line("shard", format!("{} of {}: {found}", shard.number, shard.count)));
+        lines.push(Sheet::line("seeds", format!("{} ran, and {} were recorded before", number(ran), number(reused))));
         lines.extend(lines_of(seen));
-        lines.push(format!("merge      `{merge}` gives the verdict on all shards"));
+        lines.push(Sheet::line("merge", format!("`{merge}` gives the verdict on all shards")));
         let json = json!({
             "engine": ENGINE, "shard": shard.number, "shards": shard.count, "verdict": verdict, "ran": ran,
             "reused": reused, "interrupted": interrupt::is_set(), "failures": json_of(seen), "merge": merge,
@@ -89,14 +90,17 @@ impl Session<'_> {
         let commands = recorded.commands(&missing);
 
         let mut lines = vec![
-            format!("verdict    {}", VerdictKind::Undecided),
-            format!(
-                "missing    {}, in {} of {}",
-                count(seeds, "seed"),
-                number(missing.len() as u64),
-                count(u64::from(shards), "shard")
+            Sheet::line("verdict", &VerdictKind::Undecided),
+            Sheet::line(
+                "missing",
+                format!(
+                    "{}, in {} of {}",
+                    count(seeds, "seed"),
+                    number(missing.len() as u64),
+                    count(u64::from(shards), "shard")
+                ),
             ),
-            format!("recorded   {}", count(present, "seed")),
+            Sheet::line("recorded", count(present, "seed")),
         ];
         lines.extend(lines_of(&seen));
         let place =
@@ -151,15 +155,17 @@ impl Recorded<'_> {
     pub(super) fn report_conflicts(&self) -> Result<u8, Failure> {
         let (verdict, seeds) = (VerdictKind::Nondeterministic, self.survey.conflicting);
         let mut lines = vec![
-            format!("verdict    {verdict}"),
-            format!("{:11}two different results are recorded for {}", "", count(seeds, "seed")),
+            Sheet::line("verdict", verdict),
+            Sheet::line("", format!("two different results are recorded for {}", count(seeds, "seed"))),
         ];
         let mut examples = Vec::new();
         for Conflict { key, copies } in &self.survey.conflicts {
             let (name, repeat) = (self.name(*key), self.repeat(*key, " --twice"));
             lines.extend([String::new(), format!("{name}: seed {}", key.seed)]);
-            lines.extend(copies.iter().map(|(path, digest)| format!("  digest   {digest} in {}", path.display())));
-            lines.extend(repeat.iter().map(|repeat| format!("  repeat   {repeat}")));
+            lines.extend(
+                copies.iter().map(|(path, digest)| Sheet::item("digest", format!("{digest} in {}", path.display()))),
+            );
+            lines.extend(repeat.iter().map(|repeat| Sheet::item("repeat", repeat)));
 
             let copies =
                 copies.each_ref().map(|(path, digest)| json!({ "file": path.to_string_lossy(), "digest": digest }));

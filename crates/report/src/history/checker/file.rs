@@ -8,6 +8,7 @@ use crate::text::table::count;
 use serde_json::json;
 use splitbrain_consistency::format::converted;
 use splitbrain_consistency::history::History;
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 
@@ -113,28 +114,34 @@ impl<'f> HistoryFile<'f> {
         let notes = &self.loaded.notes;
         let mut lines = Vec::new();
         if let Some(first) = notes.first_unknown {
-            lines.push(format!("skipped    {}; the first is line {first}", count(notes.unknown, "unknown line")));
+            lines.push(Sheet::line(
+                "skipped",
+                format!("{}; the first is line {first}", count(notes.unknown, "unknown line")),
+            ));
         }
         if let Some(line) = notes.cut_line {
-            lines.push(format!("skipped    line {line}, the last one, because it is cut off"));
+            lines.push(Sheet::line("skipped", format!("line {line}, the last one, because it is cut off")));
         }
         if !notes.layout.renamed.is_empty() {
             let names = notes.layout.renamed.iter().map(|(name, meaning)| format!("{name} as {}", meaning.word()));
-            lines.push(format!("read       {}", names.collect::<Vec<_>>().join(", ")));
+            lines.push(Sheet::line("read", names.collect::<Vec<_>>().join(", ")));
         }
         if !notes.ignored.is_empty() {
             let names = notes.ignored.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
-            lines.push(format!("ignored    {names}: `--field` gives a field a meaning"));
+            lines.push(Sheet::line("ignored", format!("{names}: `--field` gives a field a meaning")));
         }
         if let (Some(first), None) = (notes.first_early, self.options.order) {
-            lines.push(format!("order      by lines, although line {first} has an earlier time than one above it"));
+            lines.push(Sheet::line(
+                "order",
+                format!("by lines, although line {first} has an earlier time than one above it"),
+            ));
         }
 
         let names: Vec<String> =
             notes.names.iter().take(NAMES_MAX).map(|(name, id)| format!("{id} is {name}")).collect();
         if !names.is_empty() {
             let more = if notes.names.len() > NAMES_MAX { "; --json lists the others" } else { "" };
-            lines.push(format!("processes  {}{more}", names.join(", ")));
+            lines.push(Sheet::line("processes", format!("{}{more}", names.join(", "))));
         }
         lines
     }

@@ -5,12 +5,13 @@ use crate::history::linearizability::Checked;
 use serde_json::json;
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
+use splitbrain_core::spec::sheet::Sheet;
 
 /// The maximum length of a value in a hint, in bytes.
 const VALUE_MAX: usize = 40;
 
 pub(super) fn add(checked: &mut Checked, label: &str, sentence: String) {
-    checked.lines.push(format!("{label:<10} {sentence}"));
+    checked.lines.push(Sheet::line(label, &sentence));
     match checked.json["assumptions"].as_array_mut() {
         Some(list) => list.push(json!(sentence)),
         None => checked.json["assumptions"] = json!([sentence]),

@@ -79,7 +79,7 @@ fn answer(layouts: &[Layout]) -> String {
 
 fn headed(heading: &str, lines: impl IntoIterator<Item = String>) -> Vec<String> {
     let headings = std::iter::once(heading).chain(std::iter::repeat(""));
-    headings.zip(lines).map(|(heading, line)| format!("{heading:11}{line}")).collect()
+    headings.zip(lines).map(|(heading, line)| Sheet::line(heading, line)).collect()
 }
 
 fn headline(layout: &Layout) -> Vec<String> {
@@ -91,16 +91,25 @@ fn headline(layout: &Layout) -> Vec<String> {
         vec![format!("{}: {}, {}", layout.name, file.protocol, count(file.nodes.into(), "node")), String::new()];
     if value > 0.0 {
         let range = if low > 0.0 { format!("{least} to {most}") } else { format!("at least {least}") };
-        lines.push(format!("available  {usual} nines, {} ({range}, with 95 % confidence)", percent(1.0 - value)));
-        lines.push(format!("downtime   {} a year ({} to {})", downtime(value), downtime(low), downtime(high)));
+        lines.push(Sheet::line(
+            "available",
+            format!("{usual} nines, {} ({range}, with 95 % confidence)", percent(1.0 - value)),
+        ));
+        lines.push(Sheet::line(
+            "downtime",
+            format!("{} a year ({} to {})", downtime(value), downtime(low), downtime(high)),
+        ));
     } else {
-        lines.push(format!("available  at least {least} nines: no request has failed in the states that ran"));
-        lines.push(format!("downtime   at most {} a year", downtime(high)));
+        lines.push(Sheet::line(
+            "available",
+            format!("at least {least} nines: no request has failed in the states that ran"),
+        ));
+        lines.push(Sheet::line("downtime", format!("at most {} a year", downtime(high))));
     }
 
     let (by_formula, down) = (nines_in_words(nines.textbook), downtime(nines.textbook));
-    lines.push(format!("textbook   {by_formula} nines, {down} a year without {}", nines.quorum));
-    lines.extend(nines.durability.as_ref().map(|durability| format!("data loss  {}", data_loss(layout, durability))));
+    lines.push(Sheet::line("textbook", format!("{by_formula} nines, {down} a year without {}", nines.quorum)));
+    lines.extend(nines.durability.as_ref().map(|durability| Sheet::line("data loss", data_loss(layout, durability))));
     lines
 }
 
@@ -181,24 +190,26 @@ fn conditions(layout: &Layout) -> Vec<String> {
         layout.rates().into_iter().map(|(parts, noun, times)| format!("{}: each is down {times}", count(parts, noun)));
     lines.extend(headed("failures", rates));
     let timeout = cluster.scenario.file.workload.timeout;
-    lines.push(format!("load       {}, timeout {timeout}: {}", layout.load(), cluster.operations.join(", ")));
+    lines.push(Sheet::line("load", format!("{}, timeout {timeout}: {}", layout.load(), cluster.operations.join(", "))));
 
     let runs = count(cluster.runs(), "run");
     if nines.method == Method::Direct {
-        lines.push(format!("method     direct: {runs} with all failures and repairs, so no state is left out"));
+        lines.push(Sheet::line(
+            "method",
+            format!("direct: {runs} with all failures and repairs, so no state is left out"),
+        ));
         return lines;
     }
-    lines.push(format!("method     incidents: {runs}"));
+    lines.push(Sheet::line("method", format!("incidents: {runs}")));
     let loss =
         nines.durability.as_ref().filter(|durability| durability.loss_rate.value > 0.0 || cluster.has_failing_disks());
     let loss = loss.map(|found| format!(", and {} to the data loss", chance(Durability::in_a_year(found.left_out))));
     lines.push(match nines.left_out > 0.0 {
-        true => format!(
-            "left out   rarer states add {} a year{} at most",
-            downtime(nines.left_out),
-            loss.unwrap_or_default()
+        true => Sheet::line(
+            "left out",
+            format!("rarer states add {} a year{} at most", downtime(nines.left_out), loss.unwrap_or_default()),
         ),
-        false => "left out   no state".to_owned(),
+        false => Sheet::line("left out", "no state"),
     });
     lines
 }
