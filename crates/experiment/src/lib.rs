@@ -73,4 +73,4 @@ pub use unmeasured::Unmeasured;
 pub use vacuous::{Vacuity, vacuities, why_vacuous};
 pub use values::{ValueKind, positions, range_in_millis};
 pub use vary::second_meaning_at;
-pub use wording::{labels_of_series, listed, setting};
+pub use wording::{labels_of_series, setting};

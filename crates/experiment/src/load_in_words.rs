@@ -2,8 +2,8 @@
 
 use crate::Metric;
 use crate::load::Experiment;
-use crate::wording::listed;
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::sheet::listed;
 use splitbrain_engine::config::WorkloadConfig;
 use std::collections::BTreeSet;
 

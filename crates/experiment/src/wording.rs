@@ -6,6 +6,7 @@ use crate::load::Experiment;
 use crate::short::text_of_value;
 use crate::values::{per_cent, range_in_millis};
 use serde_json::{Map, Value};
+use splitbrain_core::spec::sheet::listed;
 use splitbrain_scenario::{Sentence, full_path};
 
 /// The paths whose keys alone would not say what they are.
@@ -141,13 +142,5 @@ fn name_of_measured(plot: &Experiment) -> String {
         (None, Metric::Latency { percentile: 50 }) => "median latency".to_owned(),
         (None, Metric::Latency { percentile }) => format!("p{percentile} latency"),
         (None, metric) => metric.title(),
-    }
-}
-
-/// Joins words with commas and a final "and".
-pub fn listed(words: Vec<String>) -> String {
-    match &words[..] {
-        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        few => few.concat(),
     }
 }

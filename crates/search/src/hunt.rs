@@ -12,7 +12,6 @@
 use crate::shrink::Reason;
 use job::{Job, RunResult, kind_of};
 use splitbrain_core::node::actor::{Review, Usage};
-use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
@@ -26,6 +25,7 @@ use strategy::Strategy;
 mod candidates;
 mod cause;
 mod covered;
+mod extent;
 mod filed;
 pub(crate) mod futures;
 mod job;
@@ -173,20 +173,6 @@ impl Hunt<'_> {
     /// Returns the reasons why a hunt without a failure shows nothing.
     pub fn missing(&self) -> Vec<String> {
         self.review.vacuous().cloned().chain(self.sometimes.missed()).collect()
-    }
-
-    /// Returns the lines that say what the hunt of a design has exercised, and within which bounds.
-    pub fn extent(&self, candidates: &[Candidate]) -> Vec<String> {
-        let Some(plain) = candidates.first().map(|candidate| candidate.swarm.plain()) else { return Vec::new() };
-        let Some(design) = plain.harness().design else { return Vec::new() };
-        let nodes = plain.scenario().file.nodes;
-        let limits =
-            [vec![format!("{nodes} node{}", if nodes == 1 { "" } else { "s" })], design.assumptions_in_words()];
-
-        let mut lines = Vec::from_iter(self.review.exercised.iter().map(|what| Sheet::line("exercised", what)));
-        lines.extend(self.explored.values().map(|orders| Sheet::line("explored", orders)));
-        lines.push(Sheet::line("limits", limits.concat().join("; ")));
-        lines
     }
 
     /// Returns whether the hunt passes despite the failure with this index.

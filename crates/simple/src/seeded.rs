@@ -80,7 +80,8 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
     if chosen.is_none() {
         require_substance(subject, hunt.has_served, hunt.exercised.struck() == Struck::Nothing, &hunt.sometimes)?;
     }
-    let bounds = String::from_iter(hunt.extent(candidates).iter().map(|line| format!("\n{line}")));
+    let limits = hunt.limits_of_pass(&subject.entry, candidates[0].swarm.declared(), candidates);
+    let bounds = String::from_iter(limits.iter().map(|line| format!("\n{line}")));
     Ok(Passed { seeds: hunt.count, steps: hunt.steps, bounds: intern(&bounds), ..Passed::default() })
 }
 

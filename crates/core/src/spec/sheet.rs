@@ -1,6 +1,7 @@
 //! The form that all reports share: the verdict, one sentence, and labelled lines.
 
 use crate::spec::escape::{QUOTE, joined};
+use crate::spec::story::grouped;
 use std::fmt::Display;
 
 /// A report. What does not change the answer is a detail, which only `--verbose` shows.
@@ -75,4 +76,17 @@ pub fn sentence(text: &str) -> String {
 pub fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
+/// Formats a number with its noun: `1 seed`, `2,000 seeds`.
+pub fn count(count: u64, what: &str) -> String {
+    format!("{} {what}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
+
+/// Joins words with commas and a final "and".
+pub fn listed(words: Vec<String>) -> String {
+    match &words[..] {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        few => few.concat(),
+    }
 }

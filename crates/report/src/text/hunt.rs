@@ -10,7 +10,6 @@ use splitbrain_core::node::SortedSet;
 use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_explain::examined::Examined;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::exercised::{IdleFeature, Struck};
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{Candidate, Covered, FailureKind, Found, Hunt, PlaceCount, Totals};
 use splitbrain_search::shrink::Reason;
@@ -57,13 +56,13 @@ pub fn text(
     (all, verbose): (bool, bool),
     shrunk: Option<usize>,
 ) -> String {
-    let (verdict, untested) = (verdict(scenario, hunt), untested(entry, scenario, hunt));
-    let mut sheet = Sheet::answering(verdict, &answer(scenario, hunt, !untested.is_empty()), verbose);
+    let verdict = verdict(scenario, hunt);
+    let has_untested = !hunt.untested(entry, scenario).is_empty();
+    let mut sheet = Sheet::answering(verdict, &answer(scenario, hunt, has_untested), verbose);
     if is_complete(hunt) {
         let answered = usize::from(verdict == VerdictKind::Vacuous && idle_bug(hunt).is_none());
         sheet.add("missing", hunt.missing().into_iter().skip(if verbose { 0 } else { answered }));
-        sheet.block(hunt.extent(candidates));
-        untested.into_iter().for_each(|what| sheet.add("untested", [what]));
+        sheet.block(hunt.limits_of_pass(entry, scenario, candidates));
     }
     effort(&mut sheet, entry, scenario, hunt);
     sheet.block(properties::table(&hunt.sometimes, true));
@@ -264,7 +263,7 @@ pub fn json(
         "failures": hunt.found.iter().zip(&hunt.strikes).enumerate().map(failure).collect::<Value>(),
         "undecided": undecided,
         "missing": if is_complete { hunt.missing() } else { Vec::new() },
-        "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
+        "untested": if is_complete { hunt.untested(entry, scenario) } else { Vec::new() },
         "plans": plans.collect::<Value>(),
     });
     if is_complete && !hunt.extent(candidates).is_empty() {
@@ -279,45 +278,6 @@ pub fn json(
         (report["in_all"]["hunts"], report["in_all"]["seeds"]) = (json!(covered.hunts), json!(covered.seeds));
     }
     properties::added_to(report, &hunt.sometimes)
-}
-
-/// Lists the plans that never ran, the faults and features that never acted, and the checks that had nothing to check.
-fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
-    let mut lines = hunt.review.untested.clone();
-    let useful = (0..hunt.tallies.len()).filter(|plan| !hunt.skipped_plans.contains(plan));
-    let unused = useful.filter(|plan| hunt.tallies[*plan].seeds == 0).count();
-    if unused > 0 {
-        lines.push(format!("{} got no seed", count(unused as u64, "plan")));
-    }
-    if let untried @ 1.. = hunt.untried_episodes {
-        lines.push(format!("{} of faults got no turn", count(untried as u64, "kind")));
-    }
-    if let Some(untried @ 1..) = hunt.places.and_then(|places| places.pairs.checked_sub(places.pairs_tried?)) {
-        let pairs = count(untried as u64, "pair");
-        lines.push(format!("{pairs} of a place and a fault got no try"));
-    }
-    match hunt.exercised.struck() {
-        Struck::Nothing => lines.push("no fault had an effect".to_owned()),
-        Struck::NotForGood => lines.push("no node stayed dead: the protocol needed each one".to_owned()),
-        Struck::AsPlanned => {}
-    }
-
-    for check in entry.untested_checks(scenario, &hunt.exercised) {
-        lines.push(format!("the check {check} had nothing to check"));
-    }
-
-    let (undrawn, idle): (Vec<_>, Vec<_>) = hunt.exercised.idle_features().partition(|it| it.runs == 0);
-    if !undrawn.is_empty() {
-        lines.push(format!("no seed had these features: {}", listed(undrawn.iter().map(|it| &it.name))));
-    }
-    for IdleFeature { name, runs, missing } in idle {
-        let why = match missing.as_slice() {
-            [] => "runs are the same without it".to_owned(),
-            missing => format!("no {} in {} with it", missing.join(" and no "), count(runs, "seed")),
-        };
-        lines.push(format!("the feature {name} never acted: {why}"));
-    }
-    lines
 }
 
 fn failure(

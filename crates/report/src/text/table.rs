@@ -1,5 +1,7 @@
 //! Formats numbers and columns for all reports.
 
+pub use splitbrain_core::spec::sheet::count;
+
 /// Formats a whole number with commas between groups of three digits: `48,211`.
 pub fn number(number: u64) -> String {
     splitbrain_core::spec::story::grouped(number)
@@ -35,11 +37,6 @@ pub fn left_aligned(rows: &[Vec<String>]) -> Vec<String> {
 pub fn definitions(rows: &[Vec<String>]) -> Vec<String> {
     let width = rows.iter().map(|row| row[0].chars().count()).max().unwrap_or(0);
     rows.iter().map(|row| format!("{:<width$}  {}", row[0], row[1])).collect()
-}
-
-/// Formats a number with a noun in the singular or plural: `1 node`, `5 nodes`.
-pub fn count(count: u64, what: &str) -> String {
-    format!("{} {what}{}", number(count), if count == 1 { "" } else { "s" })
 }
 
 #[cfg(test)]
