@@ -12,3 +12,5 @@ pub mod lost_bytes;
 pub mod power_failures;
 pub mod repeats;
 pub mod smallest;
+#[cfg(test)]
+mod tests;
