@@ -17,7 +17,7 @@ fn a_panic_outside_a_run_is_an_internal_error() {
         return;
     }
 
-    let mut entry = splitbrain::registry::built_in().remove(0);
+    let mut entry = splitbrain_echo::entries().remove(0);
     entry.config_schema = || panic!("this schema always fails");
     let code = main_with_bundle(&[entry], &Bundle::default(), vec!["splitbrain".into(), "schema".into()]);
     assert_eq!(code, ExitCode::from(70));
