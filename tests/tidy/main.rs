@@ -129,14 +129,13 @@ const DECIDING: [&str; 6] = ["core", "consistency", "families", "parts", "engine
 
 /// The types whose hash cannot be derived. Each one hashes exactly what its `eq` compares.
 const OWN_HASHES: [&str; 7] = [
-    // How often a bug has acted is a statistic.
-    "Bugs",     // Its value follows from the rest of its owner.
-    "Cached",   // Its sentence has all its arguments.
-    "Evidence", // The order of insertion does not count.
-    "Lookup",   // The node cannot be hashed, so the digest of its inputs replaces it.
-    "Replayed", // Digests contain the hash of its list of nodes, however it stores them.
-    "Tally",    // The type of another library has only an encoding.
-    "Wrapped",
+    "Bugs",         // How often a bug has acted is a statistic.
+    "Cached",       // Its value follows from the rest of its owner.
+    "EffectBuffer", // It is empty between steps.
+    "Lookup",       // The order of insertion does not count.
+    "Replayed",     // The node cannot be hashed, so the digest of its inputs replaces it.
+    "Tally",        // Digests contain the hash of its list of nodes, however it stores them.
+    "Wrapped",      // The type of another library has only an encoding.
 ];
 
 #[test]

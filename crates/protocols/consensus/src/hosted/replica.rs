@@ -1,7 +1,8 @@
 //! A node's replica of a log: it passes events to the protocol, and hands committed commands to the host.
 
+use super::host::AsLog;
 use super::log::{PLACEHOLDER, snapshot_name};
-use super::{AsLog, Consensus, HostsLog, Log, LogChange, LogMessage};
+use super::{Consensus, HostsLog, Log, LogChange, LogMessage};
 use crate::raft::Raft;
 use splitbrain_core::node::{Context, EffectBuffer, Node, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::Index;

@@ -50,7 +50,7 @@ impl<L: OnRaft> HostsLog for LockUser<L> {
     }
 }
 
-/// Emits the facts of Raft. A command has no effect before it is committed, so its facts come when a server executes it.
+/// Emits the facts of Raft. Those of a command follow when it is committed, and a server executes it.
 pub fn facts_of<C>(record: &LogChange<C>, emit: &mut impl FnMut(LockFact)) {
     if let LogChange::Entries(change) = record {
         Raft::facts_of(change, &mut |fact| emit(LockFact::Logged { fact }));
