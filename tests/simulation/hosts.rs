@@ -194,3 +194,18 @@ fn only_the_replicas_have_the_monotonic_clock_of_raft() {
     let error = LOCK_SERVICE.load_with(&json!({}), of_one_node).err().unwrap();
     assert!(error.to_string().contains("all nodes must agree on it"), "{error}");
 }
+
+/// The leader of this lock ignores repetitions of a swap that it has appended, so a dropped one would stop the client.
+#[test]
+fn a_command_outlasts_a_transfer_that_is_given_up() {
+    let without_successors = json!({
+        "network": {},
+        "faults": [{ "loss": "100%", "at": "0s", "for": "10s", "messages": ["TimeoutNow"] }],
+        "workload": { "clients": 1, "operations": 1000, "keys": 1 },
+        "run": { "for": "10s" },
+    });
+    let lock = host("compare-and-swap-lock", 6, "{}", "raft");
+    let ready = lock.load_with(&json!({ "transfer": "300ms" }), without_successors).unwrap();
+    let done = ready.run(0, false).summary.clients.done;
+    assert!(done >= 40, "only {done} operations");
+}

@@ -155,7 +155,7 @@ impl Raft {
 
         // The heartbeats end the other candidacies, and prevent new ones.
         self.send_heartbeats(cx);
-        if Self::has_bare_heartbeats(cx) {
+        if Self::pipelines(cx) {
             self.replicate_to_all(cx);
         }
     }

@@ -16,7 +16,8 @@ impl Raft {
         }
         self.age_catch_up_round(cx);
 
-        if Self::has_bare_heartbeats(cx) {
+        // A follower must hear from its leader even if its pipeline is stuck, so heartbeats are messages of their own.
+        if Self::pipelines(cx) {
             self.send_bare_heartbeats(cx);
         } else {
             self.replicate_to_all(cx);
@@ -25,11 +26,6 @@ impl Raft {
         // The messages that confirm the leadership for reads may be lost too.
         self.repeat_round(cx);
         cx.set_timer(Timer::Heartbeat, cx.config().heartbeat);
-    }
-
-    /// A follower must hear from its leader even if its pipeline is stuck, so heartbeats are messages of their own.
-    pub(super) fn has_bare_heartbeats(cx: &Context<Self>) -> bool {
-        Self::pipelines(cx)
     }
 
     fn send_bare_heartbeats(&mut self, cx: &mut Context<Self>) {
