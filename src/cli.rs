@@ -7,14 +7,12 @@ mod maelstrom;
 
 use crate::registry::{Entry, built_in};
 use maelstrom::Translation;
-use splitbrain_base::report::scenario::text;
 use splitbrain_cli::{Bundle, Extension, Next, main_with_bundle};
 use splitbrain_programs::native_entries;
+use splitbrain_report::files::scenario::text;
 use std::ffi::OsString;
 use std::io::Write;
 use std::process::ExitCode;
-
-pub use splitbrain_base::cli::write_scenario;
 
 /// `build.rs` lists the files of `scenarios/` and `examples/servers/`, and finds the commit.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
@@ -24,21 +22,16 @@ const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("SPLITBRAIN_
 ///
 /// A protocol in `own` replaces a built-in one with the same name.
 pub fn main(own: &[Entry]) -> ExitCode {
-    main_with(own, std::env::args_os().collect())
-}
-
-/// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
-pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
+    let args: Vec<OsString> = std::env::args_os().collect();
     if let Some(code) = driver::run_early(&args) {
         return ExitCode::from(code);
     }
 
-    let built_in = built_in().iter().map(Entry::unwrapped).collect();
-    let mut entries = [built_in, native_entries(), splitbrain_servers::entries()].concat();
+    let mut entries = [built_in(), native_entries(), splitbrain_servers::entries()].concat();
     #[cfg(feature = "scripts")]
     entries.push(splitbrain_script::entry());
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
-    entries.extend(own.iter().map(Entry::unwrapped));
+    entries.extend_from_slice(own);
 
     let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
     let run_maelstrom = |matches: &_| match maelstrom::translate(matches, &entries, has_wasi) {

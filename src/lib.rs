@@ -33,51 +33,29 @@
 //!
 //! # Modules
 //!
-//! The modules form layers, with the highest one first. A layer uses only the layers below it. `docs/architecture.md`
-//! describes the details.
-//!
 //! | module | content |
 //! |---|---|
-//! | [`cli`] | the command line |
+//! | [`prelude`] | what most crates import |
 //! | [`simple`] | tests of a protocol with one trait, and closures as its checks |
-//! | [`report`] | reports as text and JSON, traces, charts |
-//! | [`search`], [`experiment`] | sweeps, hunts and shrinking; measurements for charts |
-//! | [`protocols`] | the built-in protocols, which cannot import the engine |
-//! | [`registry`] | a protocol by name; it uses the exhaustive search, which [`search`] re-exports |
-//! | [`scenario`] | scenario files and verdicts |
-//! | [`faults`] | all kinds of faults, as types |
-//! | [`engine`] | the simulator, which knows no protocol |
-//! | [`spec`], [`parts`], [`consistency`] | the problems that protocols solve, building blocks, consistency models |
-//! | [`node`] | the interface for authors of protocols |
+//! | [`node`] | nodes with a disk, planted bugs and the checks of a family |
+//! | [`spec`] | the problems that protocols solve, and the interface for your own |
+//! | [`parts`] | building blocks of protocols |
+//! | [`scenario`], [`faults`] | scenarios, runs and verdicts |
+//! | [`protocols`], [`registry`] | the built-in protocols, by type and by name |
+//! | [`search`] | branches of a run |
 //!
-//! # Modules for authors
-//!
-//! [`prelude`], [`simple`], [`node`], [`scenario`] and [`spec::family`] are meant for other crates. So are
-//! [`spec::replicated_log`], [`spec::store`], [`parts::connections`], [`parts::machine`], [`parts::snapshot`],
-//! [`parts::membership`] and [`parts::leader_timeouts`], which you need to [wrap a consensus library][wrap]. The other
-//! modules are public for tests and tools. [Compatibility][policy] states what a release may change.
+//! To write your own protocol, start with [`simple`]. Then read [`node`] and `examples/mirror.rs`. [`main`] provides
+//! all commands for such a node. [Compatibility][policy] states what a release may change.
 //!
 //! [policy]: https://docs.rs/crate/splitbrain/latest/source/docs/compatibility.md
-//! [wrap]: https://docs.rs/crate/splitbrain/latest/source/docs/library-under-test.md
-//!
-//! To write your own protocol, start with [`simple`]. Then read [`node`] and the example in [`protocols::echo`].
-//! [`main`] provides all commands for such a node.
 
 #[cfg(feature = "cli")]
-pub mod cli;
-pub mod parts;
+mod cli;
 pub mod protocols;
 pub mod registry;
 pub mod spec;
 
 #[cfg(feature = "cli")]
 pub use cli::main;
-#[doc(hidden)]
-pub use splitbrain_base::{compact, kinds_of};
 #[doc(inline)]
-pub use splitbrain_base::{
-    consistency, engine, experiment, faults, node, planted_bugs, prelude, scenario, search, simple,
-};
-#[cfg(feature = "cli")]
-#[doc(inline)]
-pub use splitbrain_base::{jobs, report};
+pub use splitbrain_base::{compact, faults, kinds_of, node, parts, planted_bugs, prelude, scenario, search, simple};

@@ -1,4 +1,4 @@
-//! The list of all protocols. After this point, the rest of the program handles them without knowing their types.
+//! Protocols by name, as [`main`](crate::main) takes them.
 
 pub use splitbrain_base::registry::*;
 
@@ -16,5 +16,5 @@ pub fn built_in() -> Vec<Entry> {
     ]
     .concat();
     entries.sort_by_key(|entry| entry.name);
-    entries.into_iter().map(Entry::wrapping).collect()
+    entries
 }

@@ -7,10 +7,10 @@
 #[path = "../../tests/checkers/linearizability/plain.rs"]
 mod plain;
 
-use splitbrain::consistency::format::read;
-use splitbrain::consistency::linearizable::part::Part;
-use splitbrain::consistency::linearizable::search::{Found, Preference};
-use splitbrain::consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::format::read;
+use splitbrain_consistency::linearizable::part::Part;
+use splitbrain_consistency::linearizable::search::{Found, Preference};
+use splitbrain_consistency::linearizable::translate::{Model, translate};
 use std::time::{Duration, Instant};
 
 const ROUNDS: usize = 9;

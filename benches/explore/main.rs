@@ -18,7 +18,7 @@ mod peer;
 
 use models::two_phase::{Config, TwoPhase};
 use peer::median;
-use splitbrain::search::explore::{Options, Search, explore_with};
+use splitbrain_explore::{Options, Search, explore_with};
 use std::path::Path;
 use std::process::Command;
 use std::time::Instant;

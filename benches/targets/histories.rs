@@ -1,6 +1,7 @@
 //! Writes long histories in Jepsen's EDN. Ten clients overlap, and each operation takes effect at one moment.
 
-use splitbrain::node::{Purpose, Stream};
+use splitbrain::node::Stream;
+use splitbrain_core::node::Purpose;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{BufWriter, Write};

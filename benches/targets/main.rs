@@ -77,7 +77,7 @@ fn main() -> ExitCode {
 
 fn row(work: &str, compared_with: &str, (value, unit): (f64, &str)) {
     let value = match value {
-        0.0 | 100.0.. => splitbrain::report::table::number(value.round() as u64),
+        0.0 | 100.0.. => splitbrain_report::text::table::number(value.round() as u64),
         10.0.. => format!("{value:.1}"),
         _ => format!("{value:.2}"),
     };

@@ -1,6 +1,6 @@
 //! Generates long histories of transactions on lists.
 
-use splitbrain::consistency::transactions::{Builder, Ending, History, Seen, Span, Step};
+use splitbrain_consistency::transactions::{Builder, Ending, History, Seen, Span, Step};
 
 /// The number of transactions for which a list is in use, and the number of lists in use at a time.
 const LIFE: u32 = 200;

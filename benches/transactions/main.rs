@@ -6,7 +6,7 @@
 
 mod long;
 
-use splitbrain::consistency::transactions::{Assume, History, judge};
+use splitbrain_consistency::transactions::{Assume, History, judge};
 use std::time::Instant;
 
 /// Returns the shortest of several times, in nanoseconds per transaction.

@@ -4,9 +4,9 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
-use splitbrain::consistency::format::{Format, Reader};
 use splitbrain::node::{Chance, Nanos, schema_of};
 use splitbrain::scenario::Scenario;
+use splitbrain_consistency::format::{Format, Reader};
 use std::sync::LazyLock;
 
 const SCENARIO: &str = r#"{ "about" : "é//" , "protocol" : "raft" , "nodes" : 3 , "network" : { "loss" : "5%" } ,

@@ -48,7 +48,7 @@ fn the_documents_count_only_claims_with_evidence_as_tested() {
 fn the_table_of_verdicts_matches_the_files() {
     let page = include_str!("../../docs/incidents-and-claims.md");
     for (index, claim) in claims().into_iter().enumerate() {
-        let claim: splitbrain::experiment::Claim = serde_json::from_value(claim).unwrap();
+        let claim: splitbrain_experiment::Claim = serde_json::from_value(claim).unwrap();
         let overview = claim.origin.as_deref().and_then(|origin| origin.strip_prefix("overview ")).unwrap();
         assert!(overview.starts_with(['1', '2', '3', '4', '5']), "{overview}");
         let row = format!("| {} | {overview} | {} | {} |", index + 1, claim.gloss, claim.verdict);

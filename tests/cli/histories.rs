@@ -124,7 +124,7 @@ fn every_format_keeps_its_verdict_when_it_is_converted() {
 
 #[test]
 fn damaged_files_cause_no_panic() {
-    use splitbrain::consistency::format::Reader;
+    use splitbrain_consistency::format::Reader;
     let is_read = |bytes: &[u8]| Reader::new(bytes, None).and_then(|mut reader| reader.batch()).is_ok();
     for text in formats("1") {
         let mut rejected = 0;

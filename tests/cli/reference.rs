@@ -4,12 +4,13 @@
 use crate::splitbrain;
 use serde_json::Value;
 use snapbox::{Data, assert_data_eq};
-use splitbrain::engine::observe::checks::GENERIC;
-use splitbrain::engine::observe::liveness::LIVENESS;
-use splitbrain::experiment::general_metrics;
-use splitbrain::registry::{Entry, built_in, scenario_schema};
-use splitbrain::scenario::plans;
+use splitbrain::registry::{Entry, built_in};
 use splitbrain::spec::family::Invariant;
+use splitbrain_engine::observe::checks::GENERIC;
+use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_experiment::general_metrics;
+use splitbrain_registry::scenario_schema;
+use splitbrain_scenario::plans;
 use std::fmt::Write;
 use std::path::Path;
 

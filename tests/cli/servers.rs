@@ -3,7 +3,7 @@
 
 use super::{expect_in, folder, program};
 use serde_json::{Value, json};
-use splitbrain::search::swarm::merge;
+use splitbrain_scenario::swarm::merge;
 use std::path::PathBuf;
 
 /// A folder with the programs of `servers/` and the scenario `s.json`.

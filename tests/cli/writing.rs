@@ -2,8 +2,9 @@
 #![cfg(unix)]
 
 use crate::{HAPPY_PATH, Ran, VOTE_NOT_PERSISTED, folder, program, splitbrain};
-use splitbrain::experiment::{Checkpoint, Experiment, Identity, Sample};
 use splitbrain::registry::built_in;
+use splitbrain_experiment::{Checkpoint, Experiment, Identity, Sample};
+use splitbrain_scenario::Strict;
 use std::fs;
 use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
@@ -207,7 +208,7 @@ fn a_chart_forgets_its_samples_only_when_its_files_are_there() {
     let program = Identity::of(fs::File::open(env!("CARGO_BIN_EXE_splitbrain")).unwrap()).unwrap();
     let seeds = Some("0..2".parse().unwrap());
     let chart_file = Path::new(env!("CARGO_MANIFEST_DIR")).join(CHART);
-    let experiment = Experiment::read(&built_in(), &chart_file, seeds).unwrap();
+    let experiment = Experiment::of(&built_in(), Strict::read(&chart_file).unwrap(), seeds).unwrap();
     let mut odd = Checkpoint::in_file(&out.join(".keys-moved.partial"), Some(program)).unwrap();
     odd.keep(&experiment, &experiment.points[0], &[Sample::Share(77, 100); 2]).unwrap();
     let ran = chart(&out);

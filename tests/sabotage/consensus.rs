@@ -3,9 +3,12 @@
 use super::saboteur::{Sabotage, Vocabulary};
 use super::store::Store;
 use super::victim::Victim;
-use splitbrain::protocols::{echo, multi_paxos::MultiPaxos, paxos::Paxos, raft::Raft};
+use splitbrain::protocols::multi_paxos::MultiPaxos;
+use splitbrain::protocols::paxos::Paxos;
+use splitbrain::protocols::raft::Raft;
 use splitbrain::spec::consensus::{Consensus, Decided, Op, Value};
 use splitbrain::spec::echo::Echo;
+use splitbrain_echo::echo;
 
 pub fn victims() -> Vec<Victim> {
     let stores_nothing = "echo stores nothing: it has no writes";

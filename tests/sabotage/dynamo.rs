@@ -4,8 +4,8 @@ use super::saboteur::Vocabulary;
 use super::victim::Victim;
 use splitbrain::protocols::dynamo::Dynamo;
 use splitbrain::spec::store;
-use splitbrain::spec::store::sessions::{Action, Op, Reply};
 use splitbrain::spec::versioned_store::VersionedStore;
+use splitbrain_families::store::sessions::{Action, Op, Reply};
 
 struct Versions;
 

@@ -3,8 +3,9 @@
 use super::saboteur::{Sabotage, Vocabulary};
 use super::victim::Victim;
 use splitbrain::protocols::{file_system::FileSystem, map_reduce::MapReduce};
-use splitbrain::spec::batch_jobs::{BatchJobs, Output, Program};
+use splitbrain::spec::batch_jobs::BatchJobs;
 use splitbrain::spec::chunked_files::{ChunkedFiles, Op, Reply};
+use splitbrain_files::families::batch_jobs::{Output, Program};
 
 struct Files;
 

@@ -16,9 +16,9 @@ mod victim;
 use rayon::prelude::*;
 use saboteur::Sabotage;
 use serde_json::json;
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::registry::built_in;
 use splitbrain::scenario::Scenario;
+use splitbrain_engine::observe::summary::Ending;
 use std::collections::BTreeSet;
 use victim::Victim;
 

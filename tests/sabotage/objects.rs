@@ -5,7 +5,7 @@ use super::victim::Victim;
 use splitbrain::protocols::{ap_store::ApStore, cp_store::CpStore, model_store::ModelStore};
 use splitbrain::spec::shared_objects::SharedObjects;
 use splitbrain::spec::store;
-use splitbrain::spec::store::sessions::{Action, Op, Reply};
+use splitbrain_families::store::sessions::{Action, Op, Reply};
 
 struct Objects;
 

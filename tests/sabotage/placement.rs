@@ -4,8 +4,9 @@ use super::saboteur::{Sabotage, Vocabulary};
 use super::store::Store;
 use super::victim::Victim;
 use splitbrain::protocols::{hash_ring::HashRing, hash_table::HashTable, load_balancer::LoadBalancer};
-use splitbrain::spec::load_balancing::{self, LoadBalancing};
+use splitbrain::spec::load_balancing::LoadBalancing;
 use splitbrain::spec::placement::{Answer, Op, Placement, Said, View};
+use splitbrain_placement::families::load_balancing::{self};
 
 struct Lookups;
 

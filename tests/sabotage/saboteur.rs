@@ -3,10 +3,11 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::{Value, json};
 use splitbrain::node::{
-    BugCount, ClientId, Context, Deadline, Delays, Effect, Fact, Feature, FinalReads, Harness, Nanos, Need, Node,
-    NodeId, NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, Span,
+    BugCount, ClientId, Context, Deadline, Delays, Fact, Feature, FinalReads, Harness, Nanos, Need, Node, NodeId,
+    NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, Span,
 };
 use splitbrain::spec::family::FamilySpec;
+use splitbrain_core::node::Effect;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 use std::sync::{Mutex, MutexGuard};

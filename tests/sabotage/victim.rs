@@ -2,12 +2,13 @@
 
 use super::saboteur::{Sabotage, Saboteur, Vocabulary};
 use serde_json::json;
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::node::Protocol;
 use splitbrain::registry::{Entry, entry};
-use splitbrain::scenario::{Runnable, Scenario};
-use splitbrain::search::swarm::Swarm;
+use splitbrain::scenario::Scenario;
 use splitbrain::spec::family::FamilySpec;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Runnable;
+use splitbrain_scenario::swarm::Swarm;
 
 /// The sabotages of results. Each must be noticed with every feature of a protocol.
 const OF_RESULTS: [Sabotage; 6] = [

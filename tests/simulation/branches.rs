@@ -1,11 +1,11 @@
 //! Interventions and branches through the library.
 
-use splitbrain::engine::overrides::NewFate;
 use splitbrain::faults::{Crash, DiskStall, Plant, Target};
 use splitbrain::node::{Nanos, NodeId};
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, ScenarioError, SeedRange, VerdictKind};
 use splitbrain::search::branches::{Branches, Intervention, branches};
+use splitbrain_engine::overrides::NewFate;
 
 const NOW: Nanos = Nanos::from_secs(1);
 const TRUNK: u32 = Branches::TRUNK;

@@ -3,9 +3,10 @@
 
 use crate::common::{load, scenario_files};
 use rayon::prelude::*;
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::registry::{built_in, find};
-use splitbrain::scenario::{Expect, Scenario, VerdictKind};
+use splitbrain::scenario::{Scenario, VerdictKind};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Expect;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 

@@ -1,7 +1,8 @@
 //! Loads the scenario files for several tests.
 
 use splitbrain::registry::{Entry, find};
-use splitbrain::scenario::{Runnable, Scenario};
+use splitbrain::scenario::Scenario;
+use splitbrain_scenario::Runnable;
 use std::path::{Path, PathBuf};
 
 /// Returns the paths of all scenarios in `scenarios/`, sorted.

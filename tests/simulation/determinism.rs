@@ -4,7 +4,6 @@
 use crate::common::{load, scenario_files};
 use rand_chacha::rand_core::Rng;
 use rayon::prelude::*;
-use splitbrain::engine::observe::trace::{Recording, TraceEvent};
 use splitbrain::node::{
     Context, Delays, Fact, Nanos, Node, NodeId, NotDurable, Outcome, PlantedBug, Protocol, Record, RequestId, Requires,
     Stable,
@@ -12,6 +11,7 @@ use splitbrain::node::{
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, Simulation};
 use splitbrain::spec::echo::{Echo, EchoFact};
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 use splitbrain::registry::{Entry, built_in};
 use splitbrain::scenario::Scenario;
-use splitbrain::search::hunt::{Candidate, Method, hunt};
-use splitbrain::search::swarm::{Choices, Swarm};
+use splitbrain_scenario::swarm::{Choices, Swarm};
+use splitbrain_search::hunt::{Candidate, Method, hunt};
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Condvar, Mutex};

@@ -1,12 +1,13 @@
 //! Tests the exhaustive search with published numbers of states, and with a small model for each feature.
 
+use crate::engine::{parse, play};
 use crate::models::toys::{Counter, CounterBug, Dice, DiceConfig, Tally};
 use crate::models::two_phase::{Config, TwoPhase};
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::run::schedule::parse;
-use splitbrain::engine::run::scripted::{Script, play};
-use splitbrain::node::{ClientId, NodeId, Replayed, RequestId};
-use splitbrain::search::explore::{Ended, Explorable, Messages, Report, Search, Violation, explore};
+use splitbrain::node::{ClientId, NodeId, RequestId};
+use splitbrain_core::node::Replayed;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::scripted::Script;
+use splitbrain_explore::{Ended, Explorable, Messages, Report, Search, Violation, explore};
 
 fn two_phase(managers: u32, config: Config) -> Search<TwoPhase> {
     Search::new(managers + 1, config)

@@ -4,12 +4,13 @@ use crate::common::scenario_files;
 use crate::models::register;
 use crate::models::two_phase::{Config, TwoPhase};
 use rayon::prelude::*;
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::node::NodeId;
-use splitbrain::registry::{self, Entry};
-use splitbrain::report::explored::counterexample;
+use splitbrain::registry;
+use splitbrain::registry::Entry;
 use splitbrain::scenario::Scenario;
-use splitbrain::search::explore::{Ended, Explored, Limits, Options, Search, explore_with};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_explore::{Ended, Explored, Limits, Options, Search, explore_with};
+use splitbrain_report::text::explored::counterexample;
 use std::collections::BTreeSet;
 use std::path::Path;
 

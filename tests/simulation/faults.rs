@@ -2,10 +2,11 @@
 //! traces in `golden/faults/` show the same runs.
 
 use crate::golden_file::Golden;
-use splitbrain::engine::faults::declared::{Fault, Shape};
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::registry::{built_in, find};
-use splitbrain::scenario::{Finished, Scenario, VerdictKind};
+use splitbrain::scenario::{Scenario, VerdictKind};
+use splitbrain_engine::faults::declared::{Fault, Shape};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Finished;
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -125,9 +126,8 @@ fn no_kind_of_fault_is_without_its_trace() {
     let names: BTreeSet<String> = files.map(|path| path.file_stem().unwrap().to_str().unwrap().to_owned()).collect();
     assert_eq!(shown, names.iter().map(String::as_str).collect(), "every trace has its effect tested");
     // Only real servers have processes and files. `tests/cli` tests the effects.
-    for (kind, ..) in
-        Fault::KINDS.iter().filter(|(kind, ..)| !["kill", "stop", "action", "damage", "failpoint"].contains(kind))
-    {
+    let of_servers = ["kill", "stop", "action", "damage", "failpoint"];
+    for kind in splitbrain::faults::KINDS.iter().map(|kind| kind.word).filter(|kind| !of_servers.contains(kind)) {
         assert!(names.iter().any(|name| name.starts_with(kind)), "no golden/faults/{kind}*.txt shows {kind}");
     }
     for change in ["jump", "offset", "drift", "strobe", "freeze"] {

@@ -2,8 +2,9 @@
 //! trace.
 
 use splitbrain::registry::{built_in, find};
-use splitbrain::report::trace;
-use splitbrain::scenario::{Finished, Scenario};
+use splitbrain::scenario::Scenario;
+use splitbrain_report::text::trace;
+use splitbrain_scenario::Finished;
 use std::path::{Path, PathBuf};
 
 const SCHEDULE: &str = "--- schedule\n";

@@ -1,11 +1,12 @@
 //! Checks that each protocol which runs Raft or Multi-Paxos inside has their options and planted bugs.
 
 use serde_json::{Value, json};
-use splitbrain::engine::observe::summary::{Ending, Summary};
 use splitbrain::node::Protocol;
 use splitbrain::protocols::{multi_paxos::MultiPaxos, raft::Raft};
 use splitbrain::registry::{built_in, find};
-use splitbrain::scenario::{Runnable, Scenario, ScenarioError};
+use splitbrain::scenario::{Scenario, ScenarioError};
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_scenario::Runnable;
 use std::collections::BTreeSet;
 
 /// A protocol with a log inside, whose replicas include n1 to n3.

@@ -3,7 +3,7 @@
 use serde_json::json;
 use splitbrain::registry::{Entry, built_in};
 use splitbrain::scenario::{Scenario, SeedRange};
-use splitbrain::search::hunt::{Candidate, Method, hunt};
+use splitbrain_search::hunt::{Candidate, Method, hunt};
 use std::sync::atomic::AtomicBool;
 
 fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {

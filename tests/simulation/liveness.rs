@@ -2,10 +2,11 @@
 //! periods, clients must be served in time.
 
 use crate::common::{load, scenario_files};
-use splitbrain::engine::observe::summary::{Ending, Summary};
 use splitbrain::node::Nanos;
 use splitbrain::registry::{built_in, find};
-use splitbrain::scenario::{Finished, Scenario, VerdictKind};
+use splitbrain::scenario::{Scenario, VerdictKind};
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_scenario::Finished;
 use std::path::Path;
 use std::process::Command;
 

@@ -1,9 +1,9 @@
 //! Compares the number of lost writes in a report with what the clients have seen.
 
 use serde_json::{Value, json};
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
+use splitbrain_engine::observe::summary::Ending;
 use std::collections::BTreeSet;
 
 /// Counts the acknowledged appends that the last read of their key has missed. Nothing overwrites an append.

@@ -5,17 +5,18 @@
 //! `change-at-once` and `new-members-not-asked` need complete changes of members. Two slots with one leader have
 //! 4,061,228 states. All of them are safe, but they are too many for a test.
 
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::run::schedule::parse;
-use splitbrain::engine::run::scripted::{Script, play};
+use crate::engine::{parse, play};
 use splitbrain::node::{ClientId, NodeId, Protocol, RequestId};
 use splitbrain::parts::membership::Membership;
-use splitbrain::protocols::multi_paxos::{Bug, Config, Disk, MultiPaxos, Reads};
+use splitbrain::protocols::multi_paxos::MultiPaxos;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
-use splitbrain::search::explore::{Ended, Report, Search, Violation, explore};
 use splitbrain::spec::replicated_log::ReplicatedLog;
 use splitbrain::spec::store::{Element, Key, Op};
+use splitbrain_consensus::multi_paxos::{Bug, Config, Disk, Reads};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::scripted::Script;
+use splitbrain_explore::{Ended, Report, Search, Violation, explore};
 
 const K: Key = Key(0);
 

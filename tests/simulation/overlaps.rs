@@ -1,10 +1,11 @@
 //! Compares all pairs of faults with a plain model: each lasts for its interval, unless a repair names its kind.
 
 use serde_json::{Value, json};
-use splitbrain::engine::observe::trace::{Line, Sent, TraceEvent};
-use splitbrain::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain::node::{Nanos, NodeId, Stream};
 use splitbrain::protocols::raft::Raft;
 use splitbrain::scenario::{Scenario, Simulation};
+use splitbrain_core::node::Purpose;
+use splitbrain_engine::observe::trace::{Line, Sent, TraceEvent};
 use std::ops::Range;
 
 const N1: NodeId = NodeId::new(0);

@@ -1,12 +1,14 @@
 //! Tests Paxos with exhaustive search of small clusters, and with a duel of proposers that never ends.
 
-use splitbrain::engine::observe::summary::{Ending, Summary};
-use splitbrain::engine::run::schedule::parse;
-use splitbrain::engine::run::scripted::{Script, play};
+use crate::engine::{parse, play};
 use splitbrain::node::{ClientId, NodeId, RequestId};
-use splitbrain::protocols::paxos::{Apart, Bug, Config, Disk, Paxos, Roles};
-use splitbrain::search::explore::{Ended, Report, Search, Violation, explore};
+use splitbrain::protocols::paxos::Paxos;
 use splitbrain::spec::consensus::{Consensus, Decree, Op, Value};
+use splitbrain_consensus::paxos::{Apart, Bug, Config, Disk, Roles};
+use splitbrain_engine::erased::AnyOp;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::scripted::Script;
+use splitbrain_explore::{Ended, Report, Search, Violation, explore};
 
 const D: Decree = Decree(0);
 
@@ -36,7 +38,7 @@ fn except(search: Search<Paxos>, names: &[&str]) -> Search<Paxos> {
     Search { except: names.iter().map(|name| (*name).to_owned()).collect(), ..search }
 }
 
-fn script(nodes: u32, lines: &[String], except: &[String]) -> Script<Op> {
+fn script(nodes: u32, lines: &[String], except: &[String]) -> Script<AnyOp> {
     let lines = lines.iter().map(|line| parse::<Consensus>(line, nodes).expect(line)).collect();
     Script { nodes, immediate: true, lines, except: except.to_vec(), watched: Vec::new(), record: false }
 }

@@ -1,10 +1,11 @@
 //! Named plans are scaled to a protocol, or say why they do not fit it.
 
-use splitbrain::engine::faults::declared::Fault;
 use splitbrain::node::{Nanos, Protocol};
 use splitbrain::protocols::{echo::Echo, raft::Raft};
-use splitbrain::scenario::{Simulation, plans};
+use splitbrain::scenario::Simulation;
 use splitbrain::spec::family::FamilySpec;
+use splitbrain_engine::faults::declared::Fault;
+use splitbrain_scenario::plans;
 
 fn faults_of<N: Protocol<Family: FamilySpec>>(plan: &str, nodes: u32) -> Result<Vec<Fault>, String> {
     let run = serde_json::json!({ "for": "100s" });
@@ -29,7 +30,7 @@ fn every_plan_fits_raft() {
 #[test]
 fn durations_are_multiples_of_the_pace() {
     let faults = faults_of::<Raft>("split-then-swap", 3).unwrap();
-    assert_eq!(faults[0].timing().every, Some(Nanos::from_millis(225).into()));
+    assert_eq!(faults[0].timing.every, Some(Nanos::from_millis(225).into()));
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! At the end of a run, clients read back what they have written. The checks see these reads, and measurements do not.
 
 use serde_json::{Value, json};
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::registry::{built_in, find};
-use splitbrain::scenario::{Finished, Scenario};
+use splitbrain::scenario::Scenario;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Finished;
 use std::collections::BTreeSet;
 
 fn run(scenario: &Value, overrides: &[&str], seed: u64) -> Finished {

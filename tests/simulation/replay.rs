@@ -4,11 +4,12 @@
 use crate::common::{load, scenario_files};
 use rayon::prelude::*;
 use serde_json::Value;
-use splitbrain::engine::observe::liveness::LIVENESS;
-use splitbrain::engine::observe::summary::{Ending, Summary};
-use splitbrain::engine::run::schedule::of_recording;
 use splitbrain::registry::{Entry, built_in, find};
-use splitbrain::scenario::{Finished, Runnable, Scenario};
+use splitbrain::scenario::Scenario;
+use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::schedule::of_recording;
+use splitbrain_scenario::{Finished, Runnable};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::PathBuf;

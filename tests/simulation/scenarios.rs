@@ -2,10 +2,11 @@
 
 use crate::common::{load, scenario_files};
 use rayon::prelude::*;
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::registry::built_in;
-use splitbrain::scenario::{Finished, VerdictKind};
-use splitbrain::search::first::first;
+use splitbrain::scenario::VerdictKind;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Finished;
+use splitbrain_search::first::first;
 use std::path::Path;
 use std::sync::LazyLock;
 use std::sync::atomic::AtomicBool;
@@ -46,7 +47,7 @@ fn sweep(path: &Path) -> Swept {
         ..Swept::default()
     };
     // Faults that occur with only some of the seeds need more seeds.
-    let rare = declared.iter().any(|fault| fault.timing().seeds.is_some());
+    let rare = declared.iter().any(|fault| fault.timing.seeds.is_some());
     for seed in 0..if rare { SEEDS * 5 } else { SEEDS } {
         let finished = ready.run(seed, false);
         let (verdict, summary) = (finished.verdict, finished.summary);

@@ -3,8 +3,8 @@
 use splitbrain::node::Nanos;
 use splitbrain::registry::{Entry, built_in};
 use splitbrain::scenario::Scenario;
-use splitbrain::search::hunt::{Candidate, Method, hunt};
-use splitbrain::search::swarm::Swarm;
+use splitbrain_scenario::swarm::Swarm;
+use splitbrain_search::hunt::{Candidate, Method, hunt};
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 

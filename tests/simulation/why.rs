@@ -2,17 +2,18 @@
 
 use crate::common::{load, scenario_files};
 use rayon::prelude::*;
-use splitbrain::engine::observe::trace::{Recording, TraceEvent};
 use splitbrain::registry::{built_in, find};
-use splitbrain::report::trace::begins_step;
-use splitbrain::report::why::Explanation;
-use splitbrain::scenario::{Runnable, Scenario, ScenarioFile, VerdictKind};
-use splitbrain::search::shrink::{Reason, first_failure, shrink_settings, shrink_steps};
+use splitbrain::scenario::{Scenario, VerdictKind};
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_report::explain::explanation::Explanation;
+use splitbrain_report::text::trace::begins_step;
+use splitbrain_scenario::{Runnable, ScenarioFile};
+use splitbrain_search::shrink::{Reason, first_failure, shrink_settings, shrink_steps};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 /// A fifth of the budget of `trace --why`. The longest runs therefore keep more steps here.
-const BUDGET: u64 = splitbrain::report::why::BUDGET / 5;
+const BUDGET: u64 = splitbrain_report::explain::explanation::BUDGET / 5;
 
 /// The bugs that are listed only after `shrink`. In the whole run, they act long before the steps that show it.
 const ONLY_WHEN_SHRUNK: [&str; 2] = ["hash-ring/bugs/modulo-behind-ring", "raft/bugs/direct-switch"];
@@ -39,10 +40,11 @@ fn explain(ready: &dyn Runnable, seed: u64) -> (usize, bool) {
 fn shrunk(scenario: &Scenario, ready: &dyn Runnable, seed: u64) -> Box<dyn Runnable> {
     let reason = |summary: &_| Reason::of(summary, &scenario.file.expect).map(|(reason, _)| reason);
     let (replay, whole) = (ready.steps(seed).unwrap(), reason(&ready.run(seed, false).summary));
-    let remaining = shrink_steps(&*replay, &|summary| reason(summary) == whole, &AtomicBool::new(false), |_| {});
+    let remaining =
+        shrink_steps(&*replay, &|summary| reason(summary) == whole, u64::MAX, &AtomicBool::new(false), &mut |_| {});
     let recording = replay.play(&remaining.unwrap().steps, true).recording.unwrap();
 
-    let lines = splitbrain::engine::run::schedule::of_recording(&recording, scenario.file.nodes);
+    let lines = splitbrain_engine::run::schedule::of_recording(&recording, scenario.file.nodes);
     let short = scenario.with_file(ready.scenario().file.clone().played(lines)).unwrap();
     find(&built_in(), &short).unwrap().load(short.clone()).unwrap()
 }

@@ -13,7 +13,7 @@ pub type Host<const LOG: bool> = splitbrain_programs::Host<LOG, wasi::Wasmtime>;
 
 /// Returns the protocols `maelstrom` and `maelstrom-log`.
 pub fn entries() -> [Entry; 2] {
-    splitbrain_programs::entries::<wasi::Wasmtime>().map(Entry::wrapping)
+    splitbrain_programs::entries::<wasi::Wasmtime>()
 }
 
 /// Runs the command line: all commands of splitbrain, with these protocols.

@@ -12,8 +12,7 @@
 //!     .fault(Heal::new().on(Target::All).at(second * 4))
 //!     .build()?;
 //!
-//! let last = Fault::from(scenario.file.faults[2].clone());
-//! assert_eq!(last.headline(), "heal all");
+//! assert_eq!(scenario.file.faults[2].headline(), "heal all");
 //! # Ok::<(), splitbrain::scenario::ScenarioError>(())
 //! ```
 
@@ -26,5 +25,5 @@ pub use splitbrain_engine::faults::declared::{
     ClockChange, Fault, Inside, Kind, Length, Party, Ppm, RestartDisk, Route, Shape, Shift, Strobe, Target, Timing,
     Unsynced,
 };
-// The table of kinds is the list of these.
+// One struct for each kind.
 pub use splitbrain_engine::faults::declared::kinds::*;

@@ -3,51 +3,97 @@
 //! Every item has the same path as in the crate `splitbrain`. If your manifest renames this crate to `splitbrain`, you
 //! can switch between the two without a change to your code.
 
-// Each module lists its exports. They come from `v1` if the inside has outgrown them.
-#[cfg(feature = "cli")]
-pub mod cli;
-pub mod consistency;
-pub mod engine;
-pub mod experiment;
+// The facade exports what the manual, the examples and the crates from `new` show, and the types in their signatures.
 pub mod faults;
-pub mod registry;
-#[cfg(feature = "cli")]
-pub mod report;
-pub mod scenario;
-pub mod search;
-mod v1;
+pub mod node;
+pub mod parts;
+pub mod spec;
 
-#[cfg(feature = "cli")]
-pub use cli::main;
-// Users implement the traits in these, so the inside shares them.
-#[doc(hidden)]
-pub use splitbrain_core::{compact, kinds_of};
-pub use splitbrain_core::{node, planted_bugs};
-pub use splitbrain_simple as simple;
+pub use splitbrain_core::{kinds_of, planted_bugs};
 
-/// Job files that spread a search over many machines.
+/// Runs the command line for these protocols.
 #[cfg(feature = "cli")]
-pub mod jobs {
-    pub use splitbrain_results::jobs::{Job, SbatchOptions};
+pub fn main(entries: &[registry::Entry]) -> std::process::ExitCode {
+    splitbrain_cli::main_with_bundle(entries, &splitbrain_cli::Bundle::default(), std::env::args_os().collect())
 }
 
-/// Building blocks that several protocols share. They know neither the protocols nor the engine.
-pub mod parts {
-    pub use splitbrain_parts::{
-        connections, features, gossip, leader_timeouts, log, machine, membership, quorum, reads, session, settings,
-        snapshot, sometimes, status, waiting,
+/// Helps to keep the state of a node small and quick to compare.
+pub mod compact {
+    pub use splitbrain_core::compact::Cached;
+}
+
+/// Protocols by name, as `main` takes them.
+pub mod registry {
+    pub use splitbrain_registry::{Entry, entry, explorable_entry, find, replayed_entry};
+    pub use splitbrain_simple::actor_entry;
+}
+
+/// Scenarios, their runs and their verdicts.
+///
+/// ```
+/// # mod splitbrain { pub use {splitbrain_base::scenario, splitbrain_consensus as protocols}; }
+/// use splitbrain::protocols::raft::Raft;
+/// use splitbrain::scenario::{Scenario, Simulation, VerdictKind};
+///
+/// let scenario = Scenario::builder("raft", 5)
+///     .set("network.latency.uniform", ["1ms", "10ms"])
+///     .set("run.for", "5s")
+///     .fault("crash leader at 2s for 1s")
+///     .build()?;
+/// assert_eq!(Simulation::<Raft>::of(scenario)?.seed(7).run().verdict.kind, VerdictKind::Pass);
+/// # Ok::<(), splitbrain::scenario::ScenarioError>(())
+/// ```
+pub mod scenario {
+    pub use splitbrain_engine::observe::checks::Violation;
+    pub use splitbrain_engine::observe::summary::{Ending, Summary};
+    pub use splitbrain_scenario::{
+        Run, Scenario, ScenarioBuilder, ScenarioError, SeedRange, Simulation, Verdict, VerdictKind,
     };
 }
 
-/// The interface of families, and the families that several groups of protocols share.
-pub mod spec {
-    #[doc(hidden)]
-    pub use splitbrain_core::spec::judged;
-    pub use splitbrain_core::spec::{
-        echo, escape, evidence, family, field, history, history_check, measure, names, oracle, pattern, picture,
-        scoped, sometimes, story,
-    };
-    pub use splitbrain_families::{atomic_commit, consensus, quorum_core, replicated_log, store, version_vector};
+/// Searches that start from one run.
+pub mod search {
+    /// A run, and its branches with other faults or other fates of messages, as in `play`.
+    pub mod branches {
+        pub use splitbrain_engine::overrides::NewFate;
+        pub use splitbrain_search::branches::{Branches, Fork, FutureHunt, Intervention, Outcome, branches};
+    }
+}
+
+/// Tests a protocol without a family, a scenario file or clients.
+///
+/// Implement [`Actor`](simple::Actor) for the state of a node. Give a [`Cluster`](simple::Cluster) the properties as
+/// closures over all [`Nodes`](simple::Nodes). Then sweep, hunt or explore it, or pass it to
+/// [`actor_entry`](registry::actor_entry) for all commands.
+///
+/// ```
+/// # use splitbrain_base as splitbrain;
+/// use splitbrain::prelude::*;
+///
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+/// struct Highest(usize);
+///
+/// impl Actor for Highest {
+///     type Message = usize;
+///
+///     fn start(cx: &mut Cx<Self>) -> Self {
+///         cx.broadcast(cx.id().index());
+///         Highest(cx.id().index())
+///     }
+///
+///     fn on_message(&mut self, _: NodeId, number: usize, _: &mut Cx<Self>) {
+///         self.0 = self.0.max(number);
+///     }
+/// }
+///
+/// let cluster = Cluster::<Highest>::new(3).eventually("agreed", |nodes| nodes.all(|node| node.0 == 2));
+/// cluster.clone().no_faults().sweep();
+///
+/// // Nobody repeats a message that is lost.
+/// assert_eq!(cluster.try_sweep().unwrap_err().check.as_deref(), Some("agreed"));
+/// ```
+pub mod simple {
+    pub use splitbrain_simple::{Actor, Cluster, Cx, Failure, FailureKind, Nodes, Passed};
 }
 
 /// Everything that a crate with its own protocol or family needs: `use splitbrain::prelude::*;`.

@@ -12,7 +12,6 @@
 pub mod clients;
 pub mod cluster;
 pub mod config;
-mod deprecated;
 #[doc(hidden)]
 pub mod erased;
 pub mod faults;

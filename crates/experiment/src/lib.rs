@@ -17,7 +17,6 @@ mod chosen;
 mod claim;
 mod control;
 mod defaults;
-mod deprecated;
 mod estimate;
 mod file;
 mod healthy;

@@ -3,7 +3,6 @@
 
 pub mod atomic_commit;
 pub mod consensus;
-mod deprecated;
 pub mod quorum_core;
 pub mod replicated_log;
 pub mod store;

@@ -5,6 +5,7 @@
 //! 3. The protocol completes it, and reads each fault once (`resolve`, `fault`).
 
 pub(crate) mod aliases;
+pub(crate) mod builder;
 pub(crate) mod check;
 pub(crate) mod compose;
 pub mod design;

@@ -5,5 +5,6 @@ pub(crate) mod limits;
 pub(crate) mod outdated;
 pub(crate) mod replay;
 pub(crate) mod runnable;
+pub(crate) mod simulation;
 pub(crate) mod single;
 pub(crate) mod trial_start;

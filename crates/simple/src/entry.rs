@@ -26,27 +26,34 @@ pub fn entry_of<A: Actor>(
     })
 }
 
-#[doc(hidden)]
+/// Creates the entry of a cluster of actors. With it, `main` gives the actor every command, and scenarios can name it.
+/// Its properties are checks.
+///
+/// The name alone stands for a scenario with the options of the cluster. Searches leave out the faults that it rules
+/// out. `explore` takes its constraint from the cluster, and its other bounds from the command line.
+///
+/// # Panics
+/// Panics if an option of the cluster is invalid.
+#[track_caller]
+pub fn actor_entry<A: Actor>(name: &'static str, cluster: Cluster<A>) -> Entry {
+    let usual = cluster.usual_scenario(name).unwrap_or_else(|why| panic!("`{name}` cannot be registered: {why}"));
+    let nodes = cluster.setup.nodes;
+    let operations = cluster.setup.shape.operations();
+
+    let mut entry = entry_of(name, move |written| match written {
+        Written { script: Some(_), .. } => Err(("script", format!("`{name}` is written in Rust"))),
+        Written { settings, .. } => match settings.keys().next() {
+            Some(key) => Err((intern(key), format!("`{name}` has no settings"))),
+            None => Ok(cluster.clone()),
+        },
+    });
+    entry.sizes = vec![nodes].leak();
+    entry.family.operations = operations;
+    entry.usual_scenario = Some(Arc::new(usual));
+    entry
+}
+
 impl<A: Actor> Cluster<A> {
-    /// See `actor_entry`.
-    #[track_caller]
-    pub fn into_entry(self, name: &'static str) -> Entry {
-        let usual = self.usual_scenario(name).unwrap_or_else(|why| panic!("`{name}` cannot be registered: {why}"));
-        let (nodes, operations) = (self.setup.nodes, self.setup.shape.operations());
-
-        let mut entry = entry_of(name, move |written| match written {
-            Written { script: Some(_), .. } => Err(("script", format!("`{name}` is written in Rust"))),
-            Written { settings, .. } => match settings.keys().next() {
-                Some(key) => Err((intern(key), format!("`{name}` has no settings"))),
-                None => Ok(self.clone()),
-            },
-        });
-        entry.sizes = vec![nodes].leak();
-        entry.family.operations = operations;
-        entry.usual_scenario = Some(Arc::new(usual));
-        entry
-    }
-
     /// Checks the options, and returns the scenario that they describe.
     pub fn usual_scenario(&self, protocol: &str) -> Result<serde_json::Value, String> {
         let setup = &self.setup;

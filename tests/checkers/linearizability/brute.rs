@@ -3,7 +3,7 @@
 //! tries all permutations.
 
 use super::plain::{State, step};
-use splitbrain::consistency::linearizable::part::{Part, Placed};
+use splitbrain_consistency::linearizable::part::{Part, Placed};
 
 /// Returns whether such an order exists.
 pub fn linearizable(part: &Part) -> bool {

@@ -1,9 +1,9 @@
 //! Tests the parsers for all formats, and the errors for invalid lines.
 
-use splitbrain::consistency::format::{Format, read};
-use splitbrain::consistency::history::{End, Kind, MISMATCH, Operation, Value};
-use splitbrain::consistency::linearizable::translate::{Model, translate};
-use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::format::{Format, read};
+use splitbrain_consistency::history::{End, Kind, MISMATCH, Operation, Value};
+use splitbrain_consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 
 fn operations(text: &str) -> Vec<Operation> {
     read(text, None).unwrap_or_else(|bad| panic!("{bad}: {text}")).operations

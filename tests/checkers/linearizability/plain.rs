@@ -2,8 +2,8 @@
 //! linked list of calls and returns, and a set of all states tried. It also has its own, simple implementation of the
 //! objects.
 
-use splitbrain::consistency::linearizable::part::{Action, Part};
-use splitbrain::consistency::linearizable::{cell, lock, queue};
+use splitbrain_consistency::linearizable::part::{Action, Part};
+use splitbrain_consistency::linearizable::{cell, lock, queue};
 use std::collections::BTreeSet;
 
 /// The state of any object: a list, or the highest token, the holder and the holder's token of a lock.

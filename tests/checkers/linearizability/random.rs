@@ -2,11 +2,12 @@
 //! in each history. Both checkers must agree again.
 
 use super::brute;
-use splitbrain::consistency::linearizable::model::Span;
-use splitbrain::consistency::linearizable::part::{Action, Part, Placed};
-use splitbrain::consistency::linearizable::search::{Found, Preference};
-use splitbrain::consistency::linearizable::{cell, lock, queue};
-use splitbrain::node::{Purpose, Stream};
+use splitbrain::node::Stream;
+use splitbrain_consistency::linearizable::model::Span;
+use splitbrain_consistency::linearizable::part::{Action, Part, Placed};
+use splitbrain_consistency::linearizable::search::{Found, Preference};
+use splitbrain_consistency::linearizable::{cell, lock, queue};
+use splitbrain_core::node::Purpose;
 
 /// The number of histories per object.
 const HISTORIES: u64 = 12_000;

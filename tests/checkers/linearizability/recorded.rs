@@ -1,11 +1,11 @@
 //! Checks histories of real systems against the verdicts in `expected.tsv`.
 
 use super::plain;
-use splitbrain::consistency::format::read;
-use splitbrain::consistency::history::History;
-use splitbrain::consistency::linearizable::part::Part;
-use splitbrain::consistency::linearizable::translate::{Model, translate};
-use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::format::read;
+use splitbrain_consistency::history::History;
+use splitbrain_consistency::linearizable::part::Part;
+use splitbrain_consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 
 /// Returns the file, the model, the expected verdict and the history of each.
 pub fn recorded() -> Vec<(String, Model, bool, History)> {

@@ -1,9 +1,9 @@
 //! Small histories that are obviously linearizable, or obviously not.
 
-use splitbrain::consistency::format::{Format, read};
-use splitbrain::consistency::linearizable::search::{Found, Preference};
-use splitbrain::consistency::linearizable::translate::{Model, translate};
-use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::format::{Format, read};
+use splitbrain_consistency::linearizable::search::{Found, Preference};
+use splitbrain_consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 
 /// Returns whether a history is linearizable. Each event has the form `process type f value`.
 fn linearizable(model: Model, events: &[&str]) -> bool {

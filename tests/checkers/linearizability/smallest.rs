@@ -1,11 +1,11 @@
 //! Checks that the conflicting operations in the evidence are minimal and sufficient.
 
 use super::plain;
-use splitbrain::consistency::format::{Format, read};
-use splitbrain::consistency::history::History;
-use splitbrain::consistency::linearizable::part::Part;
-use splitbrain::consistency::linearizable::translate::{Model, translate};
-use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::format::{Format, read};
+use splitbrain_consistency::history::History;
+use splitbrain_consistency::linearizable::part::Part;
+use splitbrain_consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 
 fn history(events: &[String]) -> History {
     let line = |event: &String| {
@@ -39,7 +39,7 @@ fn blamed(model: Model, events: &[String]) -> Vec<String> {
     let words = |place: &u32| {
         let operation = &history.operations[*place as usize];
         let told = match &operation.end {
-            splitbrain::consistency::history::End::Done(told) => told.clone(),
+            splitbrain_consistency::history::End::Done(told) => told.clone(),
             _ => operation.asked.clone(),
         };
         format!("{} {told}", operation.f)
@@ -180,7 +180,7 @@ fn two_decisions_of_one_decree_are_told_by_their_proposals() {
 /// must be necessary.
 #[test]
 fn random_stale_reads_are_told_by_few_operations() {
-    let mut stream = splitbrain::node::Stream::new(7, splitbrain::node::Purpose::Operation, 0);
+    let mut stream = splitbrain::node::Stream::new(7, splitbrain_core::node::Purpose::Operation, 0);
     let mut sizes = [0; 8];
     for _ in 0..60 {
         let mut events: Vec<String> = Vec::new();

@@ -1,10 +1,11 @@
 //! Tests the search in windows: it must never accuse a history that the complete search accepts.
 
-use splitbrain::consistency::format::read;
-use splitbrain::consistency::linearizable::translate::{Model, translate};
-use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
-use splitbrain::consistency::linearizable::windows::violation;
-use splitbrain::node::{Purpose, Stream};
+use splitbrain::node::Stream;
+use splitbrain_consistency::format::read;
+use splitbrain_consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::linearizable::windows::violation;
+use splitbrain_core::node::Purpose;
 
 /// Returns the history of a register with three clients. Some operations time out and take effect much later.
 fn history(seed: u64, lies: bool) -> String {

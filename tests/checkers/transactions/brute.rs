@@ -1,6 +1,6 @@
 //! Checks small histories of transactions by brute force.
 
-use splitbrain::consistency::transactions::{Builder, Ending, History, Model, Seen, Span, Step};
+use splitbrain_consistency::transactions::{Builder, Ending, History, Model, Seen, Span, Step};
 use std::collections::BTreeMap;
 
 /// A step of a transaction: a write of a value to a key, or a read with its result.

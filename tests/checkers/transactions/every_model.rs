@@ -2,9 +2,10 @@
 //! of each read. The definitions do not use the hierarchy, so the comparison tests that too.
 
 use crate::transactions::brute::{Op, Plain, Txn};
-use splitbrain::consistency::order::Budget;
-use splitbrain::consistency::transactions::{Assume, Ending, MODELS, Model, Standing, judge, judge_models};
-use splitbrain::node::{Purpose, Stream};
+use splitbrain::node::Stream;
+use splitbrain_consistency::order::Budget;
+use splitbrain_consistency::transactions::{Assume, Ending, MODELS, Model, Standing, judge, judge_models};
+use splitbrain_core::node::Purpose;
 
 /// Returns a history of two to five transactions. Each read returns what some other transaction has left.
 fn random(seed: u64) -> Plain {

@@ -1,10 +1,10 @@
 //! Tests histories of transactions in the format of Jepsen and Elle, and the reports on them.
 
-use splitbrain::consistency::format::Format;
-use splitbrain::consistency::history::{BadLine, History};
-use splitbrain::consistency::transactions::{self, Assume, Ending, Model, Standing, is_transactional, judge};
-use splitbrain::report;
 use splitbrain::scenario::VerdictKind;
+use splitbrain_consistency::format::Format;
+use splitbrain_consistency::history::{BadLine, History};
+use splitbrain_consistency::transactions::{self, Assume, Ending, Model, Standing, is_transactional, judge};
+use splitbrain_report::history as report;
 
 fn read(text: &str) -> Result<transactions::History, BadLine> {
     let history = History::of_events(Format::Edn.events(text)?)?;
@@ -104,7 +104,7 @@ fn all_models_are_undecided_where_one_is() {
 ";
     let history = read(text).unwrap();
     assert_eq!(judge(&history, Assume::default()).strongest(), [Model::StrictSerializable]);
-    let budget = splitbrain::consistency::order::Budget { steps: 150, ..Default::default() };
+    let budget = splitbrain_consistency::order::Budget { steps: 150, ..Default::default() };
     let judged = transactions::judge_models(&history, Assume::default(), &transactions::MODELS, budget);
     assert_eq!(judged.standing(Model::Serializable), Standing::Undecided);
     let kind = |asked| report::transactions::checked(&history, &judged, asked).kind;

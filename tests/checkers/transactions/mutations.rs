@@ -3,7 +3,7 @@
 
 use crate::transactions::brute::{Op, Plain, Txn};
 use crate::transactions::stores::{Store, play};
-use splitbrain::consistency::transactions::{Assume, Ending, Model, Report, Standing, judge};
+use splitbrain_consistency::transactions::{Assume, Ending, Model, Report, Standing, judge};
 use std::collections::BTreeMap;
 
 const SEEDS: std::ops::Range<u64> = 500_000..500_300;

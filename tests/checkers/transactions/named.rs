@@ -1,7 +1,7 @@
 //! Tests each anomaly by name, and the histories that separate the models.
 
 use crate::transactions::text::{history, try_history};
-use splitbrain::consistency::transactions::{Assume, Kind, MODELS, Model, Report, Standing, judge};
+use splitbrain_consistency::transactions::{Assume, Kind, MODELS, Model, Report, Standing, judge};
 
 fn report(text: &str) -> Report {
     judge(&history(text), Assume::default())

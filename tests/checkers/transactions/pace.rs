@@ -3,7 +3,7 @@
 #[path = "../../../benches/transactions/long.rs"]
 mod long;
 
-use splitbrain::consistency::transactions::{Assume, Model, Standing, judge};
+use splitbrain_consistency::transactions::{Assume, Model, Standing, judge};
 
 const MANY: u32 = 100_000;
 

@@ -2,7 +2,7 @@
 //! others from stores that do not.
 
 use crate::transactions::brute::{Op, Ordering, Plain, Txn, axioms, read_committed, serializable};
-use splitbrain::consistency::transactions::{Assume, Ending, MODELS, Model, Standing, judge};
+use splitbrain_consistency::transactions::{Assume, Ending, MODELS, Model, Standing, judge};
 use std::collections::BTreeMap;
 
 /// The behaviour of a store.

@@ -2,8 +2,8 @@
 //!
 //! Steps are `append x 1`, `w x 1`, `r x [1 2]`, `r x 1` and `r x nil`. Without times, all transactions are concurrent.
 
-use splitbrain::consistency::history::BadLine;
-use splitbrain::consistency::transactions::{Builder, Ending, History, Seen, Span, Step};
+use splitbrain_consistency::history::BadLine;
+use splitbrain_consistency::transactions::{Builder, Ending, History, Seen, Span, Step};
 
 pub fn history(text: &str) -> History {
     try_history(text).unwrap()

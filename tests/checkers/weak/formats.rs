@@ -1,12 +1,12 @@
 //! Checks histories from files and from runs against all models.
 
-use splitbrain::consistency::format::{Format, read};
-use splitbrain::consistency::weak::{Bound, Budget, Judgement, Model, Verdict, registers, strongest_of, survey};
 use splitbrain::node::Nanos;
 use splitbrain::protocols::raft::Raft;
-use splitbrain::report::consistency::{json, kind_of_all, lines, table};
 use splitbrain::scenario::{Simulation, VerdictKind};
-use splitbrain::spec::history::json_line;
+use splitbrain_consistency::format::{Format, read};
+use splitbrain_consistency::weak::{Bound, Budget, Judgement, Model, Verdict, registers, strongest_of, survey};
+use splitbrain_core::spec::history::json_line;
+use splitbrain_report::history::consistency::{json, kind_of_all, lines, table};
 
 fn judged(text: &str, format: Format, known: &[Judgement]) -> (Vec<Judgement>, String) {
     let history = read(text, Some(format)).unwrap();

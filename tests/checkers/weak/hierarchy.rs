@@ -2,8 +2,8 @@
 //! history must prove it.
 
 use crate::weak::small::read;
-use splitbrain::consistency::weak::{Budget, Judgement, Model, Verdict, check, strongest, strongest_of};
 use splitbrain::node::Nanos;
+use splitbrain_consistency::weak::{Budget, Judgement, Model, Verdict, check, strongest, strongest_of};
 
 const DELAY: Nanos = Nanos(10);
 const VERSIONS: u32 = 1;

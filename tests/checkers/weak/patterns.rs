@@ -1,8 +1,8 @@
 //! Each bad pattern must be found by name, with an explanation that readers can follow.
 
 use crate::weak::small::read;
-use splitbrain::consistency::weak::{Bound, Budget, Model, Pattern, Verdict, Violation, check};
 use splitbrain::node::Nanos;
+use splitbrain_consistency::weak::{Bound, Budget, Model, Pattern, Verdict, Violation, check};
 
 fn violation(model: Model, text: &str) -> Violation {
     match check(model, &read(text), &Budget::default()) {

@@ -4,8 +4,8 @@
 use crate::weak::brute::Brute;
 use crate::weak::causality::{Causality, Guarantees, causal_orders};
 use crate::weak::small::{End, Small, records, registers};
-use splitbrain::consistency::weak::{Bound, Budget, Model, Registers, Verdict, check, smallest_delay, smallest_lag};
 use splitbrain::node::Nanos;
+use splitbrain_consistency::weak::{Bound, Budget, Model, Registers, Verdict, check, smallest_delay, smallest_lag};
 use std::collections::BTreeMap;
 
 const DELAY: u64 = 3;

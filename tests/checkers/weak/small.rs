@@ -5,7 +5,7 @@
 //! return come after `@`. Without a return time the operation is open. Without any times, the n-th operation of a
 //! process takes from 10 n to 10 n + 9.
 
-use splitbrain::consistency::weak::{Action, Ending, Record, Registers, Timestamp};
+use splitbrain_consistency::weak::{Action, Ending, Record, Registers, Timestamp};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {

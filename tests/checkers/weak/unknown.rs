@@ -1,8 +1,8 @@
 //! Tests failed and open operations, repeated values, and processes with overlapping operations.
 
 use crate::weak::small::read;
-use splitbrain::consistency::weak::{Bound, Budget, Model, Pattern, Verdict, check};
 use splitbrain::node::Nanos;
+use splitbrain_consistency::weak::{Bound, Budget, Model, Pattern, Verdict, check};
 
 fn judged(model: Model, text: &str) -> Verdict {
     check(model, &read(text), &Budget::default())

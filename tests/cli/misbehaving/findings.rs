@@ -3,7 +3,7 @@
 
 use crate::misbehaving::{Ran, TIMED, misbehaving, scenario};
 use serde_json::Value;
-use splitbrain::engine::observe::checks::GENERIC;
+use splitbrain_engine::observe::checks::GENERIC;
 
 /// Each mistake with the commands that must report it, the check, and a part of the evidence. The commands are `r`un,
 /// `t`race, `e`xplore, and `p` for the trace of a schedule.

@@ -1,7 +1,8 @@
 //! Measures how often the 99.9 % intervals miss the true value, for distributions whose true value is known.
 
-use splitbrain::experiment::{Sample, Statistic, estimate};
-use splitbrain::node::{Purpose, Stream};
+use splitbrain::node::Stream;
+use splitbrain_core::node::Purpose;
+use splitbrain_experiment::{Sample, Statistic, estimate};
 
 const TRIALS: u32 = 20_000;
 /// An interval with exactly 99.9 % coverage misses 20 times on average, and more than 35 times in one test of 1,000.

@@ -1,8 +1,9 @@
 //! The laws that are formulas, and the pages of the gallery.
 
 use super::{experiment, measured, path};
-use splitbrain::experiment::{Expectation, Experiment, Law, findings};
 use splitbrain::registry::built_in;
+use splitbrain_experiment::{Expectation, Experiment, Law, findings};
+use splitbrain_scenario::Strict;
 
 #[test]
 #[ignore = "core: `.ci/run core` runs it"]
@@ -48,7 +49,7 @@ fn the_gallery_shows_every_experiment_with_its_current_caption() {
 #[test]
 fn every_experiment_has_a_control_and_a_reason_for_each_tolerance() {
     for entry in std::fs::read_dir(path("x").parent().unwrap()).unwrap() {
-        let one = Experiment::read(&built_in(), &entry.unwrap().path(), None).unwrap();
+        let one = Experiment::of(&built_in(), Strict::read(&entry.unwrap().path()).unwrap(), None).unwrap();
         assert!(!one.file.controls.is_empty(), "{} has no control", one.id);
         for line in one.plots().flat_map(|plot| &plot.file.laws) {
             let is_tolerant = matches!(line.holds, Expectation::Within(_));

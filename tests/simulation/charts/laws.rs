@@ -2,18 +2,23 @@
 
 use super::{experiment, findings, measured, path};
 use serde_json::json;
-use splitbrain::experiment::{
+use splitbrain::registry::built_in;
+use splitbrain_experiment::{
     Control, Expectation, Experiment, ExperimentFile, Law, Measured, Sample, Statistic, caveats, controls,
 };
-use splitbrain::registry::built_in;
-use splitbrain::scenario::Strict;
+use splitbrain_scenario::Strict;
 use std::sync::atomic::AtomicBool;
 
+fn made_up(samples: Vec<Vec<Sample>>) -> Measured {
+    let points = samples.len();
+    Measured { samples, latencies: vec![Vec::new(); points], violated: vec![Vec::new(); points], below: None }
+}
+
 /// Returns the asynchronous series of `replication-lag`, with the partition in only some of the seeds.
-fn seldom_lost(law: Law, holds: Expectation) -> Experiment {
+fn seldom_lost(law: Law, holds: Expectation) -> Experiment<'static> {
     experiment("replication-lag", "0..12", |file| {
         file.scenario["faults"][0]["partition"]["seeds"] = json!(0.3);
-        file.statistic = Statistic::Median;
+        file.statistic = Some(Statistic::Median);
         file.series.truncate(1);
         file.laws.truncate(1);
         (file.laws[0].law, file.laws[0].holds) = (law, holds);
@@ -30,7 +35,7 @@ fn one_run_contradicts_exactly_and_never() {
         let found = measured(&one);
         let spared = found.samples[0].iter().filter(|sample| **sample == Sample::Amount(0)).count();
         assert!(spared > 6 && spared < 12, "the median must be 0, but not every run: {spared}");
-        let finding = splitbrain::experiment::findings(&one, &found).remove(0);
+        let finding = splitbrain_experiment::findings(&one, &found).remove(0);
         assert!(finding.tested && !finding.kept && finding.evidence.contains(" in seed "), "{finding:?}");
     }
 }
@@ -43,8 +48,8 @@ fn threshold(place: f64, first: f64) -> (bool, bool) {
         file.laws[0].law = Law::Cliff { place, direction: None };
     });
     let runs = |(at, _): &(f64, String)| [*at >= first, false, false].map(Sample::Outcome).to_vec();
-    let found = Measured { samples: one.xs.iter().map(runs).collect(), below: None };
-    let finding = splitbrain::experiment::findings(&one, &found).remove(0);
+    let found = made_up(one.xs.iter().map(runs).collect());
+    let finding = splitbrain_experiment::findings(&one, &found).remove(0);
     (finding.tested, finding.kept)
 }
 
@@ -76,7 +81,7 @@ fn a_lease_fails_just_above_its_margin_and_at_once_without_one() {
 fn few_seeds_confirm_no_law_and_the_chart_says_so() {
     let one = experiment("anti-entropy-period", "0..6", |_| ());
     let found = measured(&one);
-    let finding = splitbrain::experiment::findings(&one, &found).remove(0);
+    let finding = splitbrain_experiment::findings(&one, &found).remove(0);
     assert!(!finding.tested && finding.evidence.contains("too few seeds"), "{finding:?}");
     assert_eq!(caveats(&one, &found), ["too few seeds for a confidence interval: it needs 30"]);
 }
@@ -88,8 +93,8 @@ fn equal_runs_allow_for_a_rare_other_one_but_no_more() {
             file.x.as_mut().unwrap().points.truncate(1);
             file.laws[0].law = Law::Constant { value: law };
         });
-        let found = Measured { samples: vec![vec![Sample::Amount(3); 100]; 2], below: None };
-        splitbrain::experiment::findings(&one, &found)[0].kept
+        let found = made_up(vec![vec![Sample::Amount(3); 100]; 2]);
+        splitbrain_experiment::findings(&one, &found)[0].kept
     };
     assert_eq!([3.0, 3.012, 3.5].map(agrees), [true, true, false]);
 }

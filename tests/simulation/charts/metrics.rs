@@ -1,9 +1,9 @@
 //! Gives every metric a run whose result can be worked out by hand.
 
 use serde_json::{Value, json};
-use splitbrain::experiment::{Experiment, ExperimentFile, Sample, general_metrics, value_of};
 use splitbrain::registry::built_in;
-use splitbrain::scenario::{Strict, apply_override};
+use splitbrain_experiment::{Experiment, ExperimentFile, Sample, general_metrics, value_of};
+use splitbrain_scenario::{Strict, apply_override};
 
 /// Raft with one client and messages of 10 ms. A write takes 40 ms, and one begins every 100 ms.
 fn steady() -> Value {

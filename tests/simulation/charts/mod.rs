@@ -8,14 +8,16 @@ mod metrics;
 mod promises;
 mod redis;
 
-use splitbrain::experiment::{
+use splitbrain::registry::built_in;
+use splitbrain::scenario::SeedRange;
+use splitbrain::spec::measure::Sample;
+use splitbrain_experiment::{
     Checkpoint, Direction, Expectation, Experiment, ExperimentFile, Finding, Identity, Law, Measured, Unmeasured,
     drawn, measure,
 };
-use splitbrain::registry::built_in;
-use splitbrain::report::chart::{Files, Style, of_measured, of_run};
-use splitbrain::scenario::{SeedRange, Strict};
-use splitbrain::spec::measure::Sample;
+use splitbrain_report::chart::{Files, Style, of_results, of_run};
+use splitbrain_report::text::experiment::Results;
+use splitbrain_scenario::Strict;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
@@ -24,7 +26,7 @@ fn path(name: &str) -> PathBuf {
 }
 
 /// Loads an experiment with these seeds and applies `change`.
-fn experiment(name: &str, seeds: &str, change: impl FnOnce(&mut ExperimentFile)) -> Experiment {
+fn experiment(name: &str, seeds: &str, change: impl FnOnce(&mut ExperimentFile)) -> Experiment<'static> {
     let mut strict: Strict<ExperimentFile> = Strict::read(&path(name)).unwrap_or_else(|error| panic!("{error}"));
     // Tests change series and laws, to which these two refer.
     strict.file.controls.clear();
@@ -39,12 +41,13 @@ fn measured(experiment: &Experiment) -> Measured {
 }
 
 fn findings(experiment: &Experiment) -> Vec<Finding> {
-    splitbrain::experiment::findings(experiment, &measured(experiment))
+    splitbrain_experiment::findings(experiment, &measured(experiment))
 }
 
 fn files(experiment: &Experiment) -> Files {
     let measured = measured(experiment);
-    of_measured(experiment, &measured, &drawn(experiment, &measured), Style::default()).expect("it is drawn")
+    let results = Results::of(experiment, &measured, Vec::new());
+    of_results(experiment, &measured, &drawn(experiment, &measured), &results, Style::default()).expect("it is drawn")
 }
 
 #[test]
@@ -52,7 +55,7 @@ fn every_experiment_is_in_order() {
     let mut count = 0;
     for entry in std::fs::read_dir(path("x").parent().unwrap()).unwrap() {
         let path = entry.unwrap().path();
-        let found = Experiment::read(&built_in(), &path, None);
+        let found = Experiment::of(&built_in(), Strict::read(&path).unwrap(), None);
         let experiment = found.unwrap_or_else(|error| panic!("{error}"));
         assert!(experiment.file.question.ends_with('?'), "{}: a title asks a question", experiment.id);
         assert!(experiment.file.about.len() > 60 && experiment.file.source.len() > 15, "{}", experiment.id);
@@ -64,7 +67,7 @@ fn every_experiment_is_in_order() {
 
 #[test]
 fn the_schema_accepts_every_experiment_and_refuses_what_is_refused() {
-    let schema = splitbrain::experiment::schema(splitbrain::registry::scenario_schema(&built_in()));
+    let schema = splitbrain_experiment::schema(splitbrain_registry::scenario_schema(&built_in()));
     let validator = jsonschema::validator_for(&schema).expect("it is a schema");
     for entry in std::fs::read_dir(path("x").parent().unwrap()).unwrap() {
         let text = std::fs::read_to_string(entry.unwrap().path()).unwrap();
@@ -98,7 +101,8 @@ fn a_chart_is_the_same_bytes_twice() {
 #[test]
 fn a_timeline_shows_what_is_at_fault_and_who_leads() {
     let one = experiment("leader-crash-timeline", "42..43", |_| ());
-    let files = of_run(&one, &one.points[0].ready.measure(42, true, None), Style::default()).unwrap();
+    let files =
+        of_run(&one, &one.points[0].ready.measure(42, true, None), &Results::default(), Style::default()).unwrap();
     let rows = |kind: &str| files.csv.lines().filter(|line| line.starts_with(kind)).count();
     assert_eq!((rows("interval"), rows("fault"), rows("elected")), (100, 2, 3), "{}", files.csv);
     assert!(files.svg.contains("elected") && files.svg.contains("simulated time"));
@@ -172,7 +176,7 @@ fn a_lock_without_fencing_does_not_survive_a_pause() {
     let right = experiment("pause-and-lock", "0..40", |_| ());
     let found = measured(&right);
     let kept =
-        |one: &Experiment| splitbrain::experiment::findings(one, &found).iter().map(|law| law.kept).collect::<Vec<_>>();
+        |one: &Experiment| splitbrain_experiment::findings(one, &found).iter().map(|law| law.kept).collect::<Vec<_>>();
     assert_eq!(kept(&right), [true; 4]);
     let wrong = experiment("pause-and-lock", "0..40", |file| file.laws[1].law = Law::Ramp { from: 1.0, to: 1.5 });
     assert_eq!(kept(&wrong), [true, false, true, true]);
@@ -296,7 +300,7 @@ fn what_is_wrong_with_an_experiment_is_said() {
 /// Returns the largest relative difference between the measurements and the law.
 fn farthest(experiment: &Experiment, law: impl Fn(f64) -> f64) -> f64 {
     let numbers = drawn(experiment, &measured(experiment));
-    let off = |number: &splitbrain::experiment::Drawn| {
+    let off = |number: &splitbrain_experiment::Drawn| {
         let (x, found) = (experiment.xs[number.x].0, number.estimate.expect("something is measured").value);
         (found / law(x) - 1.0).abs()
     };
@@ -353,7 +357,7 @@ fn a_newcomer_takes_its_share_and_modulo_moves_the_rest_too() {
         let mut one = experiment("keys-moved", seeds, |file| only(file, series));
         assert!(farthest(&one, |n| 1.0 / (n + 1.0)) < 0.15, "{series}");
         let found = measured(&one);
-        let is_kept = |one: &Experiment| splitbrain::experiment::findings(one, &found)[0].kept;
+        let is_kept = |one: &Experiment| splitbrain_experiment::findings(one, &found)[0].kept;
         assert!(is_kept(&one), "{series}");
         one.file.laws[0].law = Law::Rehashed { members: 10 };
         assert!(!is_kept(&one), "{series} moves ten of eleven");

@@ -2,13 +2,14 @@
 //! confidence bound.
 
 use crate::charts::{experiment, findings, measured, path};
-use splitbrain::experiment::{
-    Direction, Drawn, Estimate, Expectation, Experiment, ExperimentFile, Law, LawLine, Metric, Multiple, Sample, bounds,
-};
 use splitbrain::node::Nanos;
 use splitbrain::registry::built_in;
-use splitbrain::report::charted;
-use splitbrain::scenario::Strict;
+use splitbrain_experiment::{
+    Direction, Drawn, Estimate, Expectation, Experiment, ExperimentFile, Law, LawLine, Metric, Multiple, Sample,
+    bounds, compare,
+};
+use splitbrain_report::text::experiment::Results;
+use splitbrain_scenario::Strict;
 
 /// A law that cannot fail proves nothing, so it is rejected before the first run.
 #[test]
@@ -79,11 +80,12 @@ fn exactly_none_of_some_runs_is_told_with_its_bound() {
     let none = bounds.iter().find(|bound| bound.sample == Sample::Outcome(false)).expect("nothing from 3 on");
     // With a higher share, 0 of 20 would be less likely than one tail of a 99.9 % interval.
     assert!(((1.0 - none.most).powi(20) - 0.0005).abs() < 1e-8 && none.runs == 20, "{none:?}");
-    let text = charted::text(&one, &splitbrain::experiment::findings(&one, &measured), &bounds, &[]);
+    let results = Results { findings: splitbrain_experiment::findings(&one, &measured), bounds, ..Results::default() };
+    let text = results.text(&one, &[], true);
     assert!(text.contains("all 20 runs gave 0 at each of ") && text.contains("up to 31.62 % of other runs"), "{text}");
     assert!(text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("it predicts 0"), "{text}");
     let reference = experiment("two-decisions", "0..1", |_| ());
-    let text = charted::text(&reference, &findings(&reference), &[], &[]);
+    let text = Results { findings: findings(&reference), ..Results::default() }.text(&reference, &[], true);
     assert!(text.contains("shortest timeout (100 ms): shown for reference, not tested\n"), "{text}");
     // Any result of ten runs is compatible with 0.5, so this does not count as agreement.
     let few = experiment("accept-quorum", "0..10", |file| {
@@ -133,10 +135,7 @@ fn a_metric_that_can_measure_nothing_is_refused() {
 
 /// Points without any sample agree with no law.
 #[test]
-#[expect(deprecated, reason = "only `judge` takes made-up values")]
 fn points_without_samples_agree_with_nothing() {
-    use splitbrain::experiment::judge;
-
     let one = experiment("accept-quorum", "0..1", |file| {
         file.laws.truncate(1);
         file.laws[0].law = Law::Cliff { place: 3.0, direction: None };
@@ -153,7 +152,7 @@ fn points_without_samples_agree_with_nothing() {
         places.map(number).collect()
     };
     let nothing = Estimate { value: 0.0, interval: (0.0, 0.0), ..something };
-    let (measured, unmeasured) = (judge(&one, &numbers(Some(nothing))), judge(&one, &numbers(None)));
+    let (measured, unmeasured) = (compare(&one, &numbers(Some(nothing)), &[]), compare(&one, &numbers(None), &[]));
     assert!(measured[0].kept && measured[0].tested, "{measured:?}");
     assert!(!unmeasured[0].kept && !unmeasured[0].tested, "{unmeasured:?}");
 }

@@ -1,7 +1,7 @@
 //! The charts about Redis.
 
 use super::{experiment, findings, measured};
-use splitbrain::experiment::{Direction, Experiment, Law, drawn};
+use splitbrain_experiment::{Direction, Experiment, Law, drawn};
 
 #[test]
 #[ignore = "core: `.ci/run core` runs it"]

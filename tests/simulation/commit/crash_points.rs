@@ -6,10 +6,10 @@
 //! In Paxos Commit, no crash of a single node makes others wait. Unlike three-phase commit, it also never decides both
 //! ways during a partition (Gray & Lamport 2006, section 4).
 
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::node::Nanos;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
+use splitbrain_engine::observe::summary::Ending;
 
 /// How long the coordinator is down.
 const DOWN: Nanos = Nanos::from_secs(2);

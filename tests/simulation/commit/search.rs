@@ -1,14 +1,16 @@
 //! Searches every order of events for a transaction that involves two sites.
 
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::run::schedule::parse;
-use splitbrain::engine::run::scripted::{Script, play};
+use crate::engine::{parse, play};
 use splitbrain::node::{ClientId, NodeId, RequestId};
-use splitbrain::protocols::three_phase_commit::{self, ThreePhaseCommit};
-use splitbrain::protocols::two_phase_commit::{self, Bug, TwoPhaseCommit};
-use splitbrain::search::explore::{Ended, Explorable, Report, Search, Violation, explore};
+use splitbrain::protocols::three_phase_commit::ThreePhaseCommit;
+use splitbrain::protocols::two_phase_commit::TwoPhaseCommit;
 use splitbrain::spec::atomic_commit::AtomicCommit;
 use splitbrain::spec::family::FamilySpec;
+use splitbrain_commit::three_phase_commit::{self};
+use splitbrain_commit::two_phase_commit::{self, Bug};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::scripted::Script;
+use splitbrain_explore::{Ended, Explorable, Report, Search, Violation, explore};
 
 /// Creates a search with a coordinator, two sites, and a client that sends one request.
 fn search<N: Explorable<Family = AtomicCommit>>(config: N::Config, op: &str) -> Search<N> {

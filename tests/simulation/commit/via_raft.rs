@@ -1,10 +1,10 @@
 //! Tests commitment with a coordinator and sites that are Raft groups. A crash of any node at any point must not make
 //! others wait until it is back.
 
-use splitbrain::engine::observe::summary::{Ending, Summary};
 use splitbrain::node::Nanos;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
+use splitbrain_engine::observe::summary::{Ending, Summary};
 
 fn run(text: &str, seed: u64) -> Summary {
     let scenario = Scenario::parse(text, "via-raft", &[]).unwrap_or_else(|error| panic!("{error}"));

@@ -4,11 +4,10 @@ use super::forger::{Act, Move, done, line, n, request, step};
 use super::store_histories::lost_write;
 use super::{Case, asynchronous_replication_mechanisms as mechanisms, judged, names};
 use splitbrain::node::Nanos;
-use splitbrain::spec::asynchronous_replication::{
-    AsynchronousReplication, Epoch, Position, ReplicationFact, ReplicationId, Write,
-};
+use splitbrain::spec::asynchronous_replication::{AsynchronousReplication, ReplicationFact};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::store::{Element, Key, Op, Reply};
+use splitbrain_replication::families::asynchronous_replication::{Epoch, Position, ReplicationId, Write};
 use std::collections::BTreeSet;
 
 pub type Copied = Move<AsynchronousReplication>;

@@ -5,8 +5,9 @@ use super::asynchronous_replication::{Copied, CopyAct, K, at, begins, changes, p
 use super::forger::{Act, Move, line, n, request, step};
 use serde_json::{Value, json};
 use splitbrain::node::{Nanos, Outcome};
-use splitbrain::spec::asynchronous_replication::{AsynchronousReplication, Epoch, ReplicationFact as Fact, Write};
+use splitbrain::spec::asynchronous_replication::{AsynchronousReplication, ReplicationFact as Fact};
 use splitbrain::spec::store::{Element, Key, Op};
+use splitbrain_replication::families::asynchronous_replication::{Epoch, Write};
 
 type Cases = Vec<Case<AsynchronousReplication>>;
 

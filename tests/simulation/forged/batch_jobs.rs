@@ -5,10 +5,12 @@ use super::chunked_files_words::{self as files, FileMove, blocks, lifted, ms};
 use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
 use serde_json::{Value, json};
 use splitbrain::node::RequestId;
-use splitbrain::spec::batch_jobs::{BatchJobs, JobFact, Output, Program, Task, input_line};
-use splitbrain::spec::chunked_files::{ChunkedFiles, Op, Path, Reply};
+use splitbrain::spec::batch_jobs::{BatchJobs, JobFact};
+use splitbrain::spec::chunked_files::{ChunkedFiles, Op, Reply};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::oracle::{CheckResults, Observed, Oracle, Time};
+use splitbrain_files::families::batch_jobs::{Output, Program, Task, input_line};
+use splitbrain_files::families::chunked_files::Path;
 use std::collections::BTreeSet;
 
 type JobAct = Act<BatchJobs>;

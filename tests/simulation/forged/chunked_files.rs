@@ -4,8 +4,9 @@ use super::case::{Case, judged};
 use super::chunked_files_words::*;
 use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
 use splitbrain::node::Outcome;
-use splitbrain::spec::chunked_files::{Chunk, ChunkedFiles, FileFact, Reply};
+use splitbrain::spec::chunked_files::{ChunkedFiles, FileFact, Reply};
 use splitbrain::spec::replicated_log::{LogFact, Term};
+use splitbrain_files::families::chunked_files::Chunk;
 use std::collections::BTreeSet;
 
 type Cases = Vec<Case<ChunkedFiles>>;

@@ -4,8 +4,9 @@ use super::case::Case;
 use super::forger::{Act, Move, done, line, n, request, step};
 use serde_json::{Value, json};
 use splitbrain::node::{Family, Nanos};
-use splitbrain::spec::chunked_files::{Block, Chunk, ChunkedFiles, Extent, FileFact, Path, Reply};
+use splitbrain::spec::chunked_files::{ChunkedFiles, FileFact, Reply};
 use splitbrain::spec::replicated_log::{LogFact, Term};
+use splitbrain_files::families::chunked_files::{Block, Chunk, Extent, Path};
 
 pub type FileAct = Act<ChunkedFiles>;
 pub type FileMove = Move<ChunkedFiles>;

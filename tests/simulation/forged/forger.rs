@@ -1,14 +1,14 @@
 //! A node that follows a script, and functions that play such scripts through the engine with its real checks.
 
+use crate::engine::{parse, play};
 use serde_json::{Value, json};
-use splitbrain::engine::observe::summary::{Ending, Summary};
-use splitbrain::engine::run::schedule::parse;
-use splitbrain::engine::run::scripted::{Script, play};
 use splitbrain::node::{
     ClientId, Context, Fact, Family, Nanos, Node, NodeId, NotDurable, Op, Outcome, Record, Reply, RequestId, Requires,
     Stable,
 };
 use splitbrain::spec::family::FamilySpec;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::scripted::Script;
 use std::fmt::Debug;
 use std::hash::Hash;
 

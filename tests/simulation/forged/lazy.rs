@@ -3,10 +3,12 @@
 use super::beyond::members;
 use super::forger::{line, n, stage, step, violated};
 use super::words::{LogMove, adopts, appends, appends_lazily, commits, elected, noop, replicate, votes};
-use splitbrain::node::{NodeId, Purpose, Stream};
+use splitbrain::node::{NodeId, Stream};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::oracle::{CheckResults, Observed, Oracle};
-use splitbrain::spec::replicated_log::{Entry, Index, LogFact, LogOracle, ReplicatedLog, Term};
+use splitbrain::spec::replicated_log::{Entry, Index, LogFact, ReplicatedLog, Term};
+use splitbrain_core::node::Purpose;
+use splitbrain_families::replicated_log::LogOracle;
 
 /// n1 leads t1 in a cluster of `voters`. All of them have the configuration on disk. Every disk needs explicit syncs.
 fn led_by_n1(voters: &[u32]) -> Vec<LogMove> {

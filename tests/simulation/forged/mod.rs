@@ -44,12 +44,12 @@ mod words;
 
 use case::{Case, judged, names};
 use forger::{Act, Move, done, line, request, stage, step, violated};
-use splitbrain::engine::observe::checks::GENERIC;
 use splitbrain::node::Outcome;
 use splitbrain::spec::echo::{Echo, EchoFact};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::replicated_log::{Entry, LogFact, ReplicatedLog, Term};
 use splitbrain::spec::store::{Element, Reply};
+use splitbrain_engine::observe::checks::GENERIC;
 use std::collections::BTreeSet;
 use words::{
     LogMove, adopts, appends, applies, asked, commits, cuts, elected, election, entry, get, noop, replicate, votes,

@@ -7,8 +7,9 @@ use super::mutual_exclusion::{
 };
 use serde_json::{Value, json};
 use splitbrain::node::Nanos;
-use splitbrain::spec::mutual_exclusion::{Fence, Lessee, LockFact, MutualExclusion, Session};
+use splitbrain::spec::mutual_exclusion::{Fence, LockFact, MutualExclusion};
 use splitbrain::spec::replicated_log::{LogFact, Term};
+use splitbrain_locks::families::mutual_exclusion::{Lessee, Session};
 use std::collections::BTreeSet;
 
 type LockMove = Move<MutualExclusion>;

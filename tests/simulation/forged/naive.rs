@@ -1,10 +1,12 @@
 //! Compares the oracle of the replicated log with a naive checker, which keeps all facts and inspects all of them each
 //! time. On small random runs, both must report the same first violation at the same fact.
 
-use splitbrain::node::{NodeId, Purpose, Stream};
+use splitbrain::node::{NodeId, Stream};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::oracle::{CheckResults, Observed, Oracle};
-use splitbrain::spec::replicated_log::{Entry, Index, LogFact, LogOracle, ReplicatedLog, Term};
+use splitbrain::spec::replicated_log::{Entry, Index, LogFact, ReplicatedLog, Term};
+use splitbrain_core::node::Purpose;
+use splitbrain_families::replicated_log::LogOracle;
 use std::collections::BTreeMap;
 
 use super::forger::n;

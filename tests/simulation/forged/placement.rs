@@ -5,9 +5,9 @@ use super::rounds::{at_end, slow_gossip};
 use super::{Case, judged, names};
 use serde_json::json;
 use splitbrain::node::{Nanos, NodeId, Outcome};
-use splitbrain::parts::placement::{Member, Placed};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::placement::{Answer, Placement, PlacementFact, Rules, Said, Scheme, Standing, Status, View};
+use splitbrain_placement::parts::placement::{Member, Placed};
 use std::collections::BTreeSet;
 
 type PlacementMove = Move<Placement>;

@@ -6,7 +6,8 @@ use super::forger::{Act, Move, step};
 use super::{sharded_store_logs, sharded_store_transactions};
 use serde_json::json;
 use splitbrain::spec::atomic_commit::Key;
-use splitbrain::spec::sharded_store::{Assignment, Edit, Group, Shard, ShardFact, ShardedStore};
+use splitbrain::spec::sharded_store::{ShardFact, ShardedStore};
+use splitbrain_commit::families::sharded_store::{Assignment, Edit, Group, Shard};
 use std::collections::BTreeSet;
 
 pub type ShardMove = Move<ShardedStore>;

@@ -5,7 +5,8 @@ use super::case::Case;
 use super::forger::{done, line, request, step};
 use super::sharded_store::{G1, G2, S1, ShardMove, story, tells};
 use splitbrain::spec::atomic_commit::{Decision, Key, Reply, Value};
-use splitbrain::spec::sharded_store::{Group, Shard, ShardFact, ShardedStore, Stage};
+use splitbrain::spec::sharded_store::{ShardFact, ShardedStore};
+use splitbrain_commit::families::sharded_store::{Group, Shard, Stage};
 
 const BOTH: &str = "append k1 1; read k2";
 

@@ -6,9 +6,9 @@ use super::{shared_objects_end, shared_objects_log};
 use serde_json::{Value, json};
 use splitbrain::node::{Nanos, Outcome};
 use splitbrain::spec::shared_objects::{ObjectFact, SharedObjects};
-use splitbrain::spec::store::sessions::{Reply, parse_op};
 use splitbrain::spec::store::{self, Element, Key};
-use splitbrain::spec::version_vector::Dot;
+use splitbrain_families::store::sessions::{Reply, parse_op};
+use splitbrain_families::version_vector::Dot;
 use std::collections::BTreeSet;
 
 pub type ObjectAct = Act<SharedObjects>;

@@ -8,9 +8,9 @@ use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::history::{History, Stage};
 use splitbrain::spec::oracle::{CheckResults, Observed, Oracle, Time};
 use splitbrain::spec::shared_objects::{ObjectFact, SharedObjects};
-use splitbrain::spec::store::sessions::{Reply, parse_op};
 use splitbrain::spec::store::{Element, Key};
-use splitbrain::spec::version_vector::Dot;
+use splitbrain_families::store::sessions::{Reply, parse_op};
+use splitbrain_families::version_vector::Dot;
 use std::collections::BTreeSet;
 
 type ObjectOracle = <SharedObjects as FamilySpec>::Oracle;

@@ -6,10 +6,10 @@ use super::rounds::{at_end, slow_gossip};
 use super::{Case, judged, names};
 use serde_json::{Value, json};
 use splitbrain::node::{Nanos, RequestId};
-use splitbrain::parts::placement::{Member, Ring};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::replicated_store::{Partition, Placement, ReplicatedStore, RingVersion, StoreFact, Table};
 use splitbrain::spec::store::{Element, Key, Op, Reply};
+use splitbrain_placement::parts::placement::{Member, Ring};
 use std::collections::BTreeSet;
 
 type StoreMove = Move<ReplicatedStore>;

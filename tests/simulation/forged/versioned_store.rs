@@ -5,10 +5,11 @@ use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
 use super::{versioned_store_paxos, versioned_store_rings};
 use serde_json::{Value, json};
 use splitbrain::node::{Nanos, Outcome};
-use splitbrain::spec::store::sessions::{Reply, parse_op};
 use splitbrain::spec::store::{self, Element, Key};
-use splitbrain::spec::version_vector::Dot;
-use splitbrain::spec::versioned_store::{Version, VersionFact, VersionedStore};
+use splitbrain::spec::versioned_store::{VersionFact, VersionedStore};
+use splitbrain_families::store::sessions::{Reply, parse_op};
+use splitbrain_families::version_vector::Dot;
+use splitbrain_stores::families::versioned_store::Version;
 use std::collections::BTreeSet;
 
 pub type VersionAct = Act<VersionedStore>;

@@ -6,8 +6,9 @@ use super::versioned_store::{K1, VersionAct, VersionCase, VersionMove, with};
 use serde_json::json;
 use splitbrain::node::Outcome;
 use splitbrain::spec::store::Element;
-use splitbrain::spec::store::sessions::{Reply, parse_op};
-use splitbrain::spec::versioned_store::{Ballot, VersionFact, VersionedStore};
+use splitbrain::spec::versioned_store::{VersionFact, VersionedStore};
+use splitbrain_families::store::sessions::{Reply, parse_op};
+use splitbrain_stores::families::versioned_store::Ballot;
 use std::collections::BTreeSet;
 
 /// Plays all cases, and returns the checks that they violate.

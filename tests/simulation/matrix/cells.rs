@@ -2,10 +2,12 @@
 
 use super::table::Table;
 use serde_json::{Map, Value, json};
-use splitbrain::engine::faults::declared::Fault;
-use splitbrain::engine::observe::summary::Ending;
+use splitbrain::faults::Kind;
 use splitbrain::registry::{Entry, find};
-use splitbrain::scenario::{Runnable, Scenario, VerdictKind};
+use splitbrain::scenario::{Scenario, VerdictKind};
+use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Runnable;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -144,7 +146,7 @@ pub fn cell(
 }
 
 fn is_on_links(fault: &Fault) -> bool {
-    matches!(fault, Fault::Degrade(_) | Fault::Partition(_) | Fault::Hold(_))
+    matches!(fault.kind, Kind::Degrade(_) | Kind::Partition(_) | Kind::Hold(_))
 }
 
 /// The length of the fault phase, as a multiple of the protocol's base timeout. The rarest fault of a plan occurs every

@@ -15,7 +15,7 @@ use idle::{Effects, Idle};
 use rayon::prelude::*;
 use serde::Deserialize;
 use splitbrain::registry::{Entry, built_in};
-use splitbrain::scenario::plans;
+use splitbrain_scenario::plans;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::Path;

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use splitbrain::search::swarm::merge;
+use splitbrain_scenario::swarm::merge;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The table of a protocol, or of one of its main variants.

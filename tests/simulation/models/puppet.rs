@@ -2,12 +2,11 @@
 //! So a test can choose the effects and check when each of them happens.
 
 use super::commit::{Commit, CommitFact};
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::observe::trace::TraceEvent;
-use splitbrain::engine::run::schedule::parse;
-use splitbrain::engine::run::scripted::{Script, play};
-use splitbrain::engine::run::timed::Outcome as Played;
+use crate::engine::{Outcome as Played, parse, play};
 use splitbrain::node::{Context, Nanos, Node, NodeId, NotDurable, Outcome, Record, RequestId, Requires, Stable};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::trace::TraceEvent;
+use splitbrain_engine::run::scripted::Script;
 
 /// A line of a program. Messages go to the next node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -212,7 +211,7 @@ fn shown(what: &TraceEvent) -> Option<String> {
         TraceEvent::Wrote { record, barrier: false } => format!("wrote {record} lazily"),
         TraceEvent::Sent { text, .. } => format!("sent {text}"),
         TraceEvent::Replied { outcome, .. } => format!("answered {outcome}"),
-        TraceEvent::Fact { fact } => format!("fact {fact}"),
+        TraceEvent::Fact { fact, .. } => format!("fact {fact}"),
         TraceEvent::Violated { invariant, evidence } => format!("{invariant}: {evidence}"),
         TraceEvent::BitRot { .. } | TraceEvent::ReadBack => return None,
         TraceEvent::DiskEmptied => "disk emptied".to_owned(),

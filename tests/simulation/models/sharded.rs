@@ -7,9 +7,10 @@ use splitbrain::node::{
     BugCount, Context, Delays, Fact, Hosts, Nanos, Node, NodeId, NotDurable, Op, Outcome, PlantedBug, Protocol, Record,
     RequestId, Requires, Stable,
 };
-use splitbrain::protocols::raft::{self, Raft};
+use splitbrain::protocols::raft::Raft;
 use splitbrain::spec::replicated_log::ReplicatedLog;
-use splitbrain::spec::scoped::{In, SCOPES, Scope, Scoped};
+use splitbrain_consensus::raft::{self};
+use splitbrain_core::spec::scoped::{In, SCOPES, Scope, Scoped};
 use std::fmt;
 use std::marker::PhantomData;
 

@@ -3,8 +3,8 @@
 use crate::models::puppet::Do::*;
 use crate::models::puppet::{ABORT, Disk, Do, perform};
 use crate::node::effects_of as effects;
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::spec::history::Stage;
+use splitbrain_engine::observe::summary::Ending;
 
 #[test]
 fn a_crash_before_the_sync_takes_the_record_and_what_waited_for_it() {

@@ -1,8 +1,8 @@
 //! A protocol without a disk, whose nodes recover their state from another node after a crash.
 
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::prelude::*;
 use splitbrain::spec::consensus::{Ballot, Consensus, ConsensusFact, Decided, Decree, Op as Request, Value};
+use splitbrain_engine::observe::summary::Ending;
 
 /// The first node decides alone and never crashes in these tests. The others learn its decisions and keep them in
 /// memory. `FORGETS` says whether the protocol tells splitbrain about this.

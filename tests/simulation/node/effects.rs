@@ -3,7 +3,7 @@
 use crate::models::puppet::Do::*;
 use crate::models::puppet::{ABORT, Disk, Do, perform};
 use crate::node::effects_of as effects;
-use splitbrain::engine::observe::summary::Ending;
+use splitbrain_engine::observe::summary::Ending;
 
 #[test]
 fn without_sync_latency_everything_leaves_at_once_in_order() {

@@ -1,11 +1,11 @@
 //! Compares what a failover loses with what it may lose: exactly the writes that the new master had not received.
 
-use splitbrain::engine::observe::trace::TraceEvent;
 use splitbrain::protocols::redis_cache::RedisCache;
 use splitbrain::scenario::Simulation;
 use splitbrain::spec::asynchronous_replication::AsynchronousReplication;
 use splitbrain::spec::history::{History, Stage};
 use splitbrain::spec::store::{Element, Key, Op, Reply};
+use splitbrain_engine::observe::trace::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The master is cut off for a second and accepts writes. The clients continue long after its return, so they read all
@@ -79,7 +79,7 @@ fn a_failover_loses_exactly_what_the_new_master_has_not_received() {
         let run = simulation.run_from(seed, true);
         let lines = &run.recording.as_ref().expect("the run was recorded").lines;
         let facts = lines.iter().filter_map(|line| match &line.what {
-            TraceEvent::Fact { fact } => Some(fact.as_str()),
+            TraceEvent::Fact { fact, .. } => Some(fact.as_str()),
             _ => None,
         });
         let (known, read) = known_and_read(&run.history);

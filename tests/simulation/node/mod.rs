@@ -10,10 +10,10 @@ mod panics;
 mod parts;
 mod rest;
 
+use crate::engine::Outcome;
 use crate::models::puppet::{Disk, Do, perform, seen};
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::run::timed::Outcome;
 use splitbrain::node::Node;
+use splitbrain_engine::observe::summary::Ending;
 
 /// Returns the events at the first of two nodes while a schedule is played.
 fn effects_of(disk: Disk, programs: &[&[Do]], schedule: &[&str]) -> Vec<String> {

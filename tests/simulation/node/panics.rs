@@ -1,16 +1,16 @@
 //! A panic in a node must be a violation, not a failure of the engine.
 
+use crate::engine::run;
 use crate::models::puppet::Do::*;
 use crate::models::puppet::{CURSED_CLAIM, CURSED_FACT, Disk, perform};
 use crate::models::toys::{Dice, DiceConfig};
 use crate::node::violation;
-use splitbrain::engine::config::{DiskConfig, WorkloadConfig};
-use splitbrain::engine::faults::survivors::Survivors;
-use splitbrain::engine::network::model::{LinkModel, NetworkModel};
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::run::setup::Setup;
-use splitbrain::engine::run::timed::run;
 use splitbrain::node::Nanos;
+use splitbrain_engine::config::{DiskConfig, WorkloadConfig};
+use splitbrain_engine::faults::survivors::Survivors;
+use splitbrain_engine::network::model::{LinkModel, NetworkModel};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::setup::Setup;
 
 #[test]
 fn a_panic_in_a_handler_is_a_finding() {
@@ -74,6 +74,10 @@ fn quiet(seed: u64, except: &[&str]) -> Setup {
         record: false,
         twins: false,
         final_reads: None,
+        client_zones: Vec::new(),
+        delivery: Default::default(),
+        measured_sync: None,
+        memory_max: None,
     }
 }
 

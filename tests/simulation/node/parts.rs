@@ -1,21 +1,21 @@
 //! Tests a node that contains two Raft groups. Each group must satisfy the invariants on its own.
 
+use crate::engine::{Outcome, parse, play};
 use crate::models::sharded::{Crossed, Disk, Of, OneScope, Right, Sharded, Wrapping};
 use crate::node::violation;
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::engine::observe::trace::{Recording, TraceEvent};
-use splitbrain::engine::run::schedule::{of_recording, parse};
-use splitbrain::engine::run::scripted::{Script, play};
-use splitbrain::engine::run::timed::Outcome;
 use splitbrain::node::Outcome as Answer;
-use splitbrain::node::{
-    Bugs, Choices, ClientId, Context, Effect, Hosts, Nanos, Node, NodeId, RequestId, Stable, StepEnv,
-};
-use splitbrain::protocols::raft::{Bug, Change, Config, Message, Raft, Timer};
+use splitbrain::node::{Bugs, ClientId, Context, Hosts, Nanos, Node, NodeId, RequestId, Stable};
+use splitbrain::protocols::raft::Raft;
 use splitbrain::scenario::Simulation;
 use splitbrain::spec::history::Stage;
 use splitbrain::spec::replicated_log::{Index, LogFact, Term};
 use splitbrain::spec::store::Reply;
+use splitbrain_consensus::raft::{Bug, Change, Config, Message, Timer};
+use splitbrain_core::node::{Choices, Effect, StepEnv};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_engine::run::schedule::of_recording;
+use splitbrain_engine::run::scripted::Script;
 
 /// Returns a scenario of six seconds with crashes between and within steps, partitions, losses and duplicates.
 fn scenario(sync: &str) -> String {
@@ -44,7 +44,7 @@ fn lines(recording: Option<&Recording>) -> impl Iterator<Item = (Option<NodeId>,
 /// Returns the facts of a run as text, with the nodes that emitted them.
 fn facts(recording: Option<&Recording>) -> Vec<(NodeId, &str)> {
     let told = lines(recording).filter_map(|(node, what)| match what {
-        TraceEvent::Fact { fact } => Some((node.expect("a fact leaves a node"), fact.as_str())),
+        TraceEvent::Fact { fact, .. } => Some((node.expect("a fact leaves a node"), fact.as_str())),
         _ => None,
     });
     told.collect()

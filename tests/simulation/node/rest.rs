@@ -1,6 +1,5 @@
 //! A run must not end before all replicas are quiescent according to their family.
 
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::node::{
     Context, Delays, Fact, Nanos, Node, NodeId, NotDurable, Op, Outcome, PlantedBug, Protocol, Record, RequestId,
     Requires, Stable,
@@ -8,6 +7,7 @@ use splitbrain::node::{
 use splitbrain::scenario::Simulation;
 use splitbrain::spec::replicated_log::{Command, Entry, Index, LogFact, ReplicatedLog, Term};
 use splitbrain::spec::store::Reply;
+use splitbrain_engine::observe::summary::Ending;
 
 /// Every node writes the same entry. Depending on the configuration, all nodes or only the first one know that it is
 /// committed.

@@ -2,8 +2,8 @@
 //! keys. It never sees a placement.
 
 use splitbrain::node::NodeId;
-use splitbrain::parts::placement::{Member, Placed};
 use splitbrain::spec::placement::{Rules, Scheme};
+use splitbrain_placement::parts::placement::{Member, Placed};
 
 const NODES: u32 = 10;
 const KEYS: u32 = 4000;

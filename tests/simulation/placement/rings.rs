@@ -1,7 +1,7 @@
 //! Compares all small rings with a simple scan over their points, and tests some large ones.
 
 use splitbrain::node::NodeId;
-use splitbrain::parts::placement::{Member, Point, Ring};
+use splitbrain_placement::parts::placement::{Member, Point, Ring};
 use std::collections::{BTreeMap, BTreeSet};
 
 const PLACES: u64 = 16;

@@ -1,9 +1,10 @@
 //! Tests the guarantees of all schemes on random small clusters: movement, weights, zones, and independence from the
 //! order of joins.
 
-use splitbrain::node::{NodeId, Purpose, Stream};
-use splitbrain::parts::placement::{Member, Placed};
+use splitbrain::node::{NodeId, Stream};
 use splitbrain::spec::placement::{Rules, Scheme};
+use splitbrain_core::node::Purpose;
+use splitbrain_placement::parts::placement::{Member, Placed};
 use std::collections::BTreeSet;
 
 const SCHEMES: [Scheme; 5] = [Scheme::Ring, Scheme::Jump, Scheme::Rendezvous, Scheme::BoundedLoad, Scheme::Modulo];

@@ -6,8 +6,9 @@ use splitbrain::node::{
 };
 use splitbrain::registry::{built_in, entry};
 use splitbrain::scenario::{SeedRange, Simulation, VerdictKind};
-use splitbrain::search::sweep::{Repeat, sweep};
 use splitbrain::spec::echo::{Echo, EchoFact};
+use splitbrain_results::Journal;
+use splitbrain_search::sweep::{Repeat, Work, sweep};
 use std::sync::atomic::AtomicBool;
 
 const SEEDS: SeedRange = SeedRange { first: 0, last: 2 };
@@ -54,7 +55,8 @@ fn a_bug_whose_code_is_never_reached_is_vacuous() {
         assert_eq!(finished.verdict.kind, VerdictKind::Vacuous, "{protocol} {bug}: {:?}", finished.verdict.reasons);
         assert!(finished.verdict.reasons.iter().any(|why| why.contains(bug)), "{:?}", finished.verdict.reasons);
         let expect = &ready.scenario().file.expect;
-        let report = sweep(ready.as_ref(), expect, SEEDS, Repeat::Some, 1, &AtomicBool::new(false), |_| true).unwrap();
+        let work = Work { ready: &*ready, expect, seeds: SEEDS, repeat: Repeat::Some, jobs: 1, is_slow: false };
+        let report = sweep(&work, &mut Journal::none(), &mut |_, _| true).unwrap();
         assert_eq!((report.verdict, report.bugs[0].acted, report.bugs[0].seeds), (VerdictKind::Vacuous, 0, 0));
     }
 }
@@ -232,7 +234,8 @@ fn a_bug_that_nothing_can_catch_is_refused() {
 /// A configuration that is set in code is checked like that of a file, and the plan is scaled to it.
 #[test]
 fn another_configuration_is_checked_and_resolved() {
-    use splitbrain::protocols::raft::{Config, Raft};
+    use splitbrain::protocols::raft::Raft;
+    use splitbrain_consensus::raft::Config;
     let text = cluster("raft", 3, r#""plan": "default""#);
     let simulation = || Simulation::<Raft>::from_text(&text).unwrap();
     let wrong = Config { heartbeat: Nanos::ZERO, ..Config::default() };

@@ -2,7 +2,8 @@
 
 use crate::silent::{cluster, ready};
 use splitbrain::registry::built_in;
-use splitbrain::scenario::{Runnable, VerdictKind};
+use splitbrain::scenario::VerdictKind;
+use splitbrain_scenario::Runnable;
 
 const ALL: [(&str, u32); 9] = [
     ("echo", 3),

@@ -1,8 +1,8 @@
 //! A cluster without a quorum must stall. A fault that blocks all operations must be observed until it ends.
 
 use crate::silent::{cluster, ready};
-use splitbrain::engine::observe::summary::Ending;
 use splitbrain::scenario::VerdictKind;
+use splitbrain_engine::observe::summary::Ending;
 
 /// Returns faults that crash these nodes for good.
 fn gone(nodes: &[u32]) -> String {

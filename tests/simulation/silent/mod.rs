@@ -7,7 +7,8 @@ mod liveness;
 mod sweeps;
 
 use splitbrain::registry::{built_in, find};
-use splitbrain::scenario::{Runnable, Scenario, ScenarioError};
+use splitbrain::scenario::{Scenario, ScenarioError};
+use splitbrain_scenario::Runnable;
 
 /// Prepares a scenario for a built-in protocol.
 fn ready(text: &str) -> Result<Box<dyn Runnable>, ScenarioError> {

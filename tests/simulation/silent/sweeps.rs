@@ -1,9 +1,11 @@
 //! A sweep must include every seed, wherever it fails, and report the outcome of each.
 
 use crate::silent::{cluster, ready};
-use splitbrain::scenario::{Expect, Finished, Parting, Runnable, SeedRange, Seeded, VerdictKind};
-use splitbrain::search::outcomes::Shown;
-use splitbrain::search::sweep::{Repeat, SweepReport, sweep};
+use splitbrain::scenario::{SeedRange, VerdictKind};
+use splitbrain_results::Journal;
+use splitbrain_scenario::{Divergence, Expect, Finished, Runnable, Seeded};
+use splitbrain_search::outcomes::Shown;
+use splitbrain_search::sweep::{Repeat, SweepReport, Work, sweep};
 use std::sync::atomic::AtomicBool;
 
 /// A scenario with a bug that exists only with some seeds.
@@ -31,17 +33,14 @@ impl FailsAt {
 }
 
 impl Seeded for FailsAt {
-    fn run(&self, seed: u64, record: bool) -> Finished {
-        if self.seeds.contains(&seed) { &self.bad } else { &self.good }.run(seed, record)
+    fn run(&self, seed: u64, options: RunOptions) -> Finished {
+        if self.seeds.contains(&seed) { &self.bad } else { &self.good }.run(seed, options)
     }
-    fn run_twice(&self, seed: u64, record: bool) -> Finished {
-        self.run(seed, record)
+    fn allows_idle_faults(&self) -> bool {
+        false
     }
-    fn lint(&self, seed: u64) -> Finished {
-        self.run(seed, false)
-    }
-    fn find_parting(&self, seed: u64) -> Option<Parting> {
-        self.good.find_parting(seed)
+    fn find_divergence(&self, seed: u64) -> Option<Divergence> {
+        self.good.find_divergence(seed)
     }
 }
 
@@ -55,8 +54,8 @@ fn swept_scenario(ready: &dyn Runnable, seeds: std::ops::Range<u64>, jobs: usize
 
 fn sweep_of(ready: &dyn Seeded, expect: &Expect, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
     let seeds = SeedRange { first: seeds.start, last: seeds.end - 1 };
-    let never = &AtomicBool::new(false);
-    sweep(ready, expect, seeds, Repeat::Some, jobs, never, |_| true).unwrap()
+    let work = Work { ready, expect, seeds, repeat: Repeat::Some, jobs, is_slow: false };
+    sweep(&work, &mut Journal::none(), &mut |_, _| true).unwrap()
 }
 
 /// Tests the first and the last seed of a chunk of 256, their neighbours, and the very last seed.

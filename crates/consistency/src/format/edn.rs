@@ -257,9 +257,3 @@ fn value(form: &Edn<'_>, line: u32, depth: usize) -> Result<Value, BadLine> {
         }
     })
 }
-
-#[deprecated = "use `Format::events`"]
-#[doc(hidden)]
-pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
-    super::Format::Edn.events(text)
-}

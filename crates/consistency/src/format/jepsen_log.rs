@@ -167,9 +167,3 @@ fn first_value(text: &str) -> Option<(&str, &str)> {
     }
     None
 }
-
-#[deprecated = "use `Format::events`"]
-#[doc(hidden)]
-pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
-    super::Format::JepsenLog.events(text)
-}

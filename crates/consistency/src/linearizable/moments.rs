@@ -12,10 +12,6 @@ pub struct LinearizationPoint {
     pub after_call_of: u32,
 }
 
-#[deprecated = "use `LinearizationPoint`"]
-#[doc(hidden)]
-pub type Moment = LinearizationPoint;
-
 /// Checks all objects of a history. For each object with a valid order, returns the moments of its operations in that
 /// order.
 pub fn moments(parts: &[Part], limits: Limits) -> (CheckedHistory, Vec<LinearizationPoint>) {

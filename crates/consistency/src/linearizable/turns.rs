@@ -150,7 +150,3 @@ fn in_turns(
     };
     CheckedHistory { verdict, steps }
 }
-
-#[deprecated = "use `CheckedHistory`"]
-#[doc(hidden)]
-pub type Judged = CheckedHistory;

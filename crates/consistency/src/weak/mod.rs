@@ -42,9 +42,6 @@ mod translate;
 
 pub use judge::{Budget, Judgement, Pattern, Verdict, Violation, check, strongest, strongest_of, survey};
 pub use model::{Bound, Model};
-#[expect(deprecated, reason = "a released name")]
-#[doc(hidden)]
-pub use registers::Moment;
 pub use registers::{Action, Ending, Record, Registers, Timestamp};
 pub use staleness::{smallest_delay, smallest_lag};
 pub use translate::registers;

@@ -12,10 +12,6 @@ pub struct Timestamp {
     pub time: Option<i64>,
 }
 
-#[deprecated = "use `Timestamp`"]
-#[doc(hidden)]
-pub type Moment = Timestamp;
-
 /// An operation with its value as text. `None` is the initial value of a register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {

@@ -1,18 +1,6 @@
 //! The interface for authors of protocols.
 //!
-//! A protocol is a type that implements [`Node`]: a state machine that reacts to messages, timers and client requests.
-//! The problem that it solves is its [`Family`]. Protocols of one family share clients and checks. [`Protocol`] adds
-//! what splitbrain needs to run the node from a scenario file.
-//!
-//! | item | purpose |
-//! |---|---|
-//! | [`Context`] | everything a handler can do: read the disk and the clock, write, send, reply, set timers |
-//! | [`Stable`] | the data on disk, the only state that survives a crash |
-//! | [`Family::Fact`] | an event that the checks need to know about, such as an election |
-//! | [`Bugs`] | planted bugs, which show that the checks work |
-//! | [`Hosts`] | nodes that contain other nodes |
-//!
-//! The smallest complete protocol is `echo`.
+//! `splitbrain::node` exports the part that other crates need, with an introduction.
 
 #[doc(hidden)]
 pub mod actor;
@@ -21,7 +9,6 @@ mod choices;
 mod context;
 #[doc(hidden)]
 pub mod correction;
-mod deprecated;
 mod digest;
 #[doc(hidden)]
 pub mod external;
@@ -66,8 +53,6 @@ pub mod workload;
 pub use amount::{BadAmount, scaled, split_amount};
 pub use choices::Choices;
 pub use context::{Context, Effect};
-#[doc(hidden)]
-pub use deprecated::*;
 pub use digest::Digest;
 pub use feature::Feature;
 pub use foreign::{Foreign, Wrapped};

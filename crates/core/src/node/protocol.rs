@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Feature, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated};
+use crate::node::{BugCount, Feature, Harness, MemberKeys, Nanos, Node, NodeId, NodeRole, PlantedBug};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -302,11 +302,8 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
 
     /// Returns the time after which a node considers a silent node dead, such as the shortest election timeout.
     ///
-    /// Named plans of faults call this time T and scale their faults to it. Every protocol must implement this
-    /// function, or it does not build.
-    fn base_timeout(config: &Self::Config) -> Nanos {
-        deprecated::call_pace::<Self>(config)
-    }
+    /// Named plans of faults call this time T and scale their faults to it.
+    fn base_timeout(config: &Self::Config) -> Nanos;
 
     /// Returns the longest time that the cluster may need after all faults have healed. Within it, every open operation
     /// must end, and every client must complete a new one.
@@ -382,14 +379,6 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     #[doc(hidden)]
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         Vec::new()
-    }
-
-    #[deprecated = "use `base_timeout`"]
-    #[doc(hidden)]
-    fn pace(_: &Self::Config) -> Nanos {
-        const MISSING: &str = "a protocol must implement `base_timeout`";
-        const { assert!(deprecated::LINKS_DEAD_CODE, "{}", MISSING) }
-        panic!("{MISSING}")
     }
 }
 

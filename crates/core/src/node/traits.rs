@@ -1,6 +1,6 @@
 //! The traits that describe a protocol: its problem ([`Family`]), its disk ([`Stable`]) and its behaviour ([`Node`]).
 
-use crate::node::{Context, NodeId, RequestId, deprecated};
+use crate::node::{Context, NodeId, RequestId};
 use serde::Serialize;
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
@@ -212,8 +212,7 @@ pub trait Node: Sized + 'static {
     const FORGETS_FACTS: bool = false;
 
     /// Whether the engine calls [`Node::on_synced`]. The default is false.
-    #[expect(deprecated, reason = "older nodes implement the former name")]
-    const NOTIFY_ON_SYNC: bool = Self::HEARS_SYNCS;
+    const NOTIFY_ON_SYNC: bool = false;
 
     /// Handles the completed sync of records that were written with [`Context::write_lazy`].
     ///
@@ -313,26 +312,8 @@ pub trait Node: Sized + 'static {
         to: NodeId,
         durable: &Self::Stable,
     ) -> Result<Requires<Fact<Self>>, NotDurable> {
-        #[expect(deprecated, reason = "older nodes implement the former name")]
-        Self::backed(message, from, to, durable).map(Requires::from)
-    }
-
-    #[deprecated = "use `NOTIFY_ON_SYNC`"]
-    #[doc(hidden)]
-    const HEARS_SYNCS: bool = false;
-
-    #[deprecated = "use `check_durable`"]
-    #[doc(hidden)]
-    #[expect(deprecated, reason = "the former method returns the former type")]
-    fn backed(
-        _: &Self::Message,
-        _: NodeId,
-        _: NodeId,
-        _: &Self::Stable,
-    ) -> Result<deprecated::Presupposes<Fact<Self>>, NotDurable> {
-        const MISSING: &str = "a node with a disk must implement `check_durable`";
-        const { assert!(!Self::Stable::IS_DISK || deprecated::LINKS_DEAD_CODE, "{}", MISSING) }
-        assert!(!Self::Stable::IS_DISK, "{MISSING}");
-        Ok(deprecated::Presupposes::Nothing)
+        const { assert!(!Self::Stable::IS_DISK, "a node with a disk must implement `check_durable`") }
+        let _ = (message, from, to, durable);
+        Ok(Requires::Nothing)
     }
 }

@@ -141,7 +141,3 @@ impl Generator<Echo> for Words {
     }
     fn learn(&mut self, _op: &u64, _reply: Option<&u64>) {}
 }
-
-#[deprecated = "use `EchoOracle`"]
-#[doc(hidden)]
-pub type EchoLedger = EchoOracle;

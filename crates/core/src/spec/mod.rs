@@ -12,8 +12,6 @@ pub mod field;
 pub mod history;
 pub mod history_check;
 #[doc(hidden)]
-pub mod judged;
-#[doc(hidden)]
 pub mod losses;
 #[doc(hidden)]
 pub mod machines;

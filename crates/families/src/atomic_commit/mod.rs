@@ -25,7 +25,6 @@
 //! single circle, as in the Cycle workload of FoundationDB. At the end, clients read everything back.
 
 mod audits;
-mod deprecated;
 mod facts;
 mod group_logs;
 mod in_words;
@@ -45,8 +44,6 @@ mod survivors;
 mod votes;
 mod words;
 
-#[doc(hidden)]
-pub use deprecated::*;
 pub use facts::{AtomicCommit, CommitFact, IMPOSSIBLE, Part};
 pub use invariants::OF_TRANSACTIONS;
 pub use load::{OPERATIONS, Transactions};

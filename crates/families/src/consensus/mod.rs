@@ -15,7 +15,6 @@
 
 mod configured;
 mod decree;
-mod deprecated;
 mod facts;
 mod in_words;
 mod load;
@@ -26,8 +25,6 @@ mod story;
 mod words;
 
 pub(crate) use decree::Progress;
-#[doc(hidden)]
-pub use deprecated::*;
 pub use facts::{Consensus, ConsensusFact};
 pub use load::Proposals;
 pub use oracle::ConsensusOracle;

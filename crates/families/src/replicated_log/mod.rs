@@ -21,7 +21,6 @@ mod applied;
 mod committed;
 mod configuration;
 mod deposed;
-mod deprecated;
 mod early;
 mod elections;
 mod entry;
@@ -46,6 +45,3 @@ pub use oracle::LogOracle;
 
 #[cfg(test)]
 mod tests;
-
-#[doc(hidden)]
-pub use deprecated::*;

@@ -8,7 +8,7 @@ use crate::protocol::erased::{Configured, ProtocolType};
 use crate::protocol::node_kind::NodeKind;
 use crate::text::problem::Problem;
 use serde_json::{Map, Value};
-use splitbrain_core::node::{Harness, Nanos, PlantedBug, predates_bug_counts};
+use splitbrain_core::node::{Harness, Nanos, PlantedBug};
 use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_core::spec::names::{meant, slip_of, unknown};
 use splitbrain_core::spec::pattern::Pattern;
@@ -237,9 +237,7 @@ pub(crate) fn check_counts(file: &ScenarioFile, config: &dyn Configured, found: 
     let counted = |name: &str| counts.iter().any(|count| count.bug.eq_ignore_ascii_case(name));
     for (part, listed) in lists_of_bugs(&file.config, "") {
         let mut names = listed.iter().filter_map(Value::as_str).map(|name| format!("{part}{name}"));
-        if let Some(missing) = names.find(|name| !counted(name))
-            && !predates_bug_counts(|| config.base_timeout())
-        {
+        if let Some(missing) = names.find(|name| !counted(name)) {
             let why = format!(
                 "the protocol does not count how often `{missing}` takes effect: keep planted bugs in a `Bugs` and \
                  return its `counts` from `Protocol::bugs`"

@@ -85,6 +85,14 @@ impl Scenario {
         Self::parse_with_recovery(text, origin, overrides)?.validated()
     }
 
+    /// Reads a scenario file and applies `overrides`.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or in the same cases as [`Scenario::parse`].
+    pub fn read(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
+        Self::read_with_recovery(path, overrides)?.validated()
+    }
+
     /// Reads a scenario file as far as possible. Errors in single parts are kept. They are reported later, together
     /// with those that are found when the protocol is known.
     ///

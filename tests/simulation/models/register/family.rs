@@ -4,6 +4,7 @@ use serde::Serialize;
 use splitbrain::prelude::*;
 use splitbrain::spec::family::fact;
 use splitbrain::spec::history::Event;
+use splitbrain_families::store;
 use std::hash::{Hash, Hasher};
 use store::linearizable::{LINEARIZABLE, linearizable};
 use store::{Op, Reply};

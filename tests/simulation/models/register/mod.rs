@@ -7,7 +7,7 @@ mod server;
 use family::{Call, Calls};
 use server::{Body, SERVERS, Server};
 use splitbrain::prelude::*;
-use splitbrain::search::explore::{Messages, Options, Search};
+use splitbrain_explore::{Messages, Options, Search};
 use store::{Element, Key, Op, Reply};
 
 /// The first nodes are servers, and the others are clients.

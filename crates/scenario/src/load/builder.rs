@@ -1,26 +1,12 @@
 //! Builds scenarios in Rust code instead of JSON.
 
-use super::scenario::Scenario;
+use crate::load::overlay::apply_value;
+use crate::load::scenario::Scenario;
+use crate::text::problem::{Problem, ScenarioError};
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain_scenario::{Problem, ScenarioError, apply_value};
 
 /// Builds a scenario step by step. It has the same keys as a scenario file.
-///
-/// ```
-/// # mod splitbrain { pub use {splitbrain_base::scenario, splitbrain_consensus::v1 as protocols}; }
-/// use serde_json::json;
-/// use splitbrain::protocols::raft::Raft;
-/// use splitbrain::scenario::{Scenario, Simulation, VerdictKind};
-///
-/// let scenario = Scenario::builder("raft", 5)
-///     .set("network.latency.uniform", ["1ms", "10ms"])
-///     .set("run.for", "5s")
-///     .fault(json!({ "crash": { "at": "2s", "target": "leader", "for": "1s" } }))
-///     .build()?;
-/// assert_eq!(Simulation::<Raft>::of(scenario)?.seed(7).run().verdict.kind, VerdictKind::Pass);
-/// # Ok::<(), splitbrain::scenario::ScenarioError>(())
-/// ```
 #[derive(Clone, Debug)]
 #[must_use]
 pub struct ScenarioBuilder {
@@ -48,7 +34,7 @@ impl ScenarioBuilder {
         self
     }
 
-    /// Adds a [typed fault](crate::faults), or
+    /// Adds a fault from the module `faults`, or
     /// `json!({ "crash": { "at": "2s", "target": "leader", "for": "1s" } })`.
     pub fn fault(mut self, fault: impl Serialize) -> Self {
         match (serde_json::to_value(fault), self.scenario["faults"].as_array_mut()) {

@@ -1,5 +1,0 @@
-//! Former names, for code that was written against an earlier release.
-
-#[deprecated = "use `CommitOracle`"]
-#[doc(hidden)]
-pub type CommitLedger = super::CommitOracle;

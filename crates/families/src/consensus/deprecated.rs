@@ -1,5 +1,0 @@
-//! Former names, for code that was written against an earlier release.
-
-#[deprecated = "use `ConsensusOracle`"]
-#[doc(hidden)]
-pub type ConsensusLedger = super::ConsensusOracle;
