@@ -10,7 +10,6 @@ use splitbrain_search::hunt::{Search, Stop, candidates};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::Mutex;
-use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 const PROTOCOLS: [&str; 6] = ["raft", "multi-paxos", "paxos", "two-phase-commit", "hash-table", "hash-ring"];
@@ -76,7 +75,7 @@ impl Costs {
             starts.lock().expect("no run panics").push(Instant::now());
             false
         };
-        let stop = Stop { at_first_failure: false, known: &[], is_late, interrupted: &AtomicBool::new(false) };
+        let stop = Stop { at_first_failure: false, known: &[], is_late };
         let search = Search { candidates: &candidates, servers: None, earlier: None, aim: None, stop };
         let seeds = format!("0..{SEEDS}").parse().expect("it is a range");
         let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().expect("a thread starts");

@@ -119,7 +119,7 @@ fn later_runs_use_the_snapshots_of_drivers_and_of_clusters() {
         let text = json!({ "protocol": "servers", "nodes": 2, "config": config, "run": { "for": "1s" } }).to_string();
         let scenario = splitbrain_servers::entries()[0].load(Scenario::parse(&text, name, &[]).unwrap()).unwrap();
 
-        let run = |snapshots| scenario.run_with(3, RunOptions { snapshots, places: true, ..RunOptions::default() });
+        let run = |snapshots| scenario.run(3, RunOptions { snapshots, places: true, ..RunOptions::default() });
         let runs = [run(true), run(true), run(false)];
         assert_eq!(runs.each_ref().map(|run| run.observations.has_used_snapshot), [false, is_saved, false], "{name}");
         let results = BTreeSet::from_iter(runs.map(|run| (run.summary.digest, run.observations.places.work)));
@@ -144,7 +144,7 @@ fn a_snapshot_holds_a_state_or_is_refused() {
         let scenario = splitbrain_servers::entries()[0].load(Scenario::parse(&text, state, &[]).unwrap()).unwrap();
 
         let [first, second] =
-            [(); 2].map(|()| scenario.run_with(3, RunOptions { snapshots: true, ..RunOptions::default() }));
+            [(); 2].map(|()| scenario.run(3, RunOptions { snapshots: true, ..RunOptions::default() }));
         assert_eq!(first.summary.digest, second.summary.digest, "{state}");
         assert_eq!(second.observations.has_used_snapshot, refused.is_none(), "{:?}", first.observations.cold_starts);
         assert!(refused.is_none_or(|call| first.observations.cold_starts.concat().contains(call)), "{state}");
@@ -202,7 +202,13 @@ fn the_set_up_runs_once_for_all_settings_that_a_hunt_varies() {
     let text = json!({ "protocol": "servers", "nodes": 1, "config": config, "run": { "for": "1s" } }).to_string();
     let starts = |setting: &str| {
         let scenario = Scenario::parse(&text, "once", &[format!("config.{setting}")]).unwrap();
-        splitbrain_servers::entries()[0].load(scenario).unwrap().run(0, false).observations.obstacle.is_none()
+        splitbrain_servers::entries()[0]
+            .load(scenario)
+            .unwrap()
+            .run(0, RunOptions::default())
+            .observations
+            .obstacle
+            .is_none()
     };
     assert!(starts("boot_seed=1"));
 

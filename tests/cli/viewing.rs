@@ -2,6 +2,7 @@
 
 use crate::{HAPPY_PATH, TWO_LEADERS, splitbrain};
 use serde_json::Value;
+use splitbrain_scenario::RunOptions;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -142,7 +143,7 @@ fn every_protocol_has_states_with_fields() {
     for entry in splitbrain::registry::built_in() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("scenarios/{}/happy-path.json", entry.name));
         let scenario = splitbrain::scenario::Scenario::read(&path, &[]).unwrap();
-        let recording = entry.load(scenario).unwrap().run(0, true).recording.unwrap();
+        let recording = entry.load(scenario).unwrap().run(0, RunOptions::recording(true)).recording.unwrap();
         assert!(!recording.views.is_empty(), "{}", entry.name);
         for viewed in &recording.views {
             let fields: BTreeMap<String, Value> = serde_json::from_str(&viewed.view).unwrap();

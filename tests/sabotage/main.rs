@@ -19,6 +19,7 @@ use serde_json::json;
 use splitbrain::registry::built_in;
 use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::RunOptions;
 use std::collections::BTreeSet;
 use victim::Victim;
 
@@ -60,7 +61,7 @@ fn saboteurs_violate_the_limits_that_no_planted_bug_does() {
 
         // Such a cluster also stalls in the end, so look at the limits themselves.
         let violates = |seed| {
-            let summary = ready.run(seed, false).summary;
+            let summary = ready.run(seed, RunOptions::default()).summary;
             assert!(!matches!(&summary.ending, Ending::Violated(other) if other.invariant != limit));
             summary.late.iter().any(|late| late.invariant == limit)
         };

@@ -7,8 +7,8 @@ use splitbrain::registry::{Entry, entry};
 use splitbrain::scenario::Scenario;
 use splitbrain::spec::family::FamilySpec;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Runnable;
 use splitbrain_scenario::swarm::Swarm;
+use splitbrain_scenario::{Prepared, RunOptions};
 
 /// The sabotages of results. Each must be noticed with every feature of a protocol.
 const OF_RESULTS: [Sabotage; 6] = [
@@ -87,7 +87,7 @@ impl Victim {
     fn notices(&self, sabotage: Sabotage, feature: Option<&str>) -> Result<String, String> {
         let swarms = self.swarms(sabotage, feature);
         let variants = (0..DRAWS).zip(swarms.iter().cycle()).map(|(seed, swarm)| (seed, swarm.draw(seed)));
-        let has_feature = |variant: &dyn Runnable| {
+        let has_feature = |variant: &Prepared| {
             feature
                 .is_none_or(|feature| variant.scenario().drawn.as_ref().is_some_and(|drawn| drawn.contains(&feature)))
         };
@@ -95,7 +95,7 @@ impl Victim {
         let runs = if sabotage == Sabotage::TenTimesSlower { RUNS_FOR_SLOWNESS } else { RUNS };
         let mut acted = 0;
         for (seed, variant) in variants.filter(|(_, variant)| has_feature(&**variant)).take(runs) {
-            let summary = variant.run(seed, false).summary;
+            let summary = variant.run(seed, RunOptions::default()).summary;
             let has_acted = summary.bugs.iter().any(|bug| bug.acted > 0);
             acted += u64::from(has_acted);
 

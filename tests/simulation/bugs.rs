@@ -6,7 +6,7 @@ use rayon::prelude::*;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, VerdictKind};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Expect;
+use splitbrain_scenario::{Expect, RunOptions};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -31,7 +31,7 @@ fn catcher(expect: &Expect) -> Option<String> {
 fn showing_seed(path: &Path, start: u64) -> u64 {
     let (scenario, ready) = load(&built_in(), path);
     let found = (start..start + BLOCK).find(|seed| {
-        let verdict = ready.run(*seed, false).verdict;
+        let verdict = ready.run(*seed, RunOptions::default()).verdict;
         let missing = verdict.unmet == Some("violates") || verdict.unmet == Some("stalls");
         let fine = matches!(verdict.kind, VerdictKind::Pass | VerdictKind::Vacuous) || missing;
         assert!(fine, "{} seed {seed}: {:?}", scenario.id, verdict.reasons);
@@ -45,7 +45,7 @@ fn assert_quiet_without_bug(path: &Path, seeds: impl IntoIterator<Item = u64>) {
     let scenario = Scenario::read(path, &["config.bugs=[]".to_owned()]).unwrap();
     let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
     for seed in seeds {
-        let finished = ready.run(seed, false);
+        let finished = ready.run(seed, RunOptions::default());
         assert_eq!(finished.verdict.kind, VerdictKind::Unmet, "{} seed {seed}", scenario.id);
         assert_eq!(finished.summary.ending, Ending::Completed, "{} seed {seed}", scenario.id);
     }
@@ -116,7 +116,7 @@ fn a_bug_that_needs_faults_survives_without_them() {
         let scenario = Scenario::read(path, &["faults=[]".to_owned()]).unwrap();
         let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
         for seed in (0..QUIET).chain([showing_seed(path, 0)]).collect::<BTreeSet<u64>>() {
-            let finished = ready.run(seed, false);
+            let finished = ready.run(seed, RunOptions::default());
             // Without its faults a scenario may break its limit anyway, as by a slow first election.
             let has_acted = finished.summary.bugs.iter().any(|bug| bug.acted > 0);
             let is_other_cause = finished.verdict.kind == VerdictKind::Vacuous && !has_acted;

@@ -2,7 +2,7 @@
 
 use splitbrain::registry::{Entry, find};
 use splitbrain::scenario::Scenario;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 use std::path::{Path, PathBuf};
 
 /// Returns the paths of all scenarios in `scenarios/`, sorted.
@@ -26,7 +26,7 @@ pub fn scenario_files() -> Vec<PathBuf> {
 }
 
 /// Loads a scenario and prepares it to run.
-pub fn load(entries: &[Entry], path: &Path) -> (Scenario, Box<dyn Runnable>) {
+pub fn load(entries: &[Entry], path: &Path) -> (Scenario, Box<Prepared>) {
     let scenario = Scenario::read(path, &[]).unwrap_or_else(|error| panic!("{error}"));
     let ready = find(entries, &scenario).and_then(|entry| entry.load(scenario.clone()));
     (scenario, ready.unwrap_or_else(|error| panic!("{error}")))

@@ -12,6 +12,7 @@ use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, Simulation};
 use splitbrain::spec::echo::{Echo, EchoFact};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_scenario::RunOptions;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -30,7 +31,8 @@ fn digests_are_as_recorded() {
     let seeds = if cfg!(debug_assertions) && !updates { &SEEDS[..1] } else { &SEEDS };
     let digests = |file: &PathBuf| {
         let (scenario, ready) = load(&built_in(), file);
-        let line = |seed: &u64| format!("{} {seed} {}", scenario.id, ready.run(*seed, false).summary.digest);
+        let line =
+            |seed: &u64| format!("{} {seed} {}", scenario.id, ready.run(*seed, RunOptions::default()).summary.digest);
         seeds.iter().map(line).collect::<Vec<_>>()
     };
     let table: Vec<String> = scenario_files().par_iter().map(digests).collect::<Vec<_>>().concat();
@@ -53,11 +55,15 @@ fn a_run_is_the_same_twice_and_recorded_or_not() {
     let files: Vec<PathBuf> = scenario_files().into_iter().step_by(STEP).collect();
     files.par_iter().for_each(|file| {
         let (scenario, ready) = load(&built_in(), file);
-        let (first, second, recorded) = (ready.run(7, false), ready.run(7, false), ready.run(7, true));
+        let (first, second, recorded) = (
+            ready.run(7, RunOptions::default()),
+            ready.run(7, RunOptions::default()),
+            ready.run(7, RunOptions::recording(true)),
+        );
         assert_eq!(first.summary.digest, second.summary.digest, "{}", scenario.id);
         assert_eq!(first.summary.digest, recorded.summary.digest, "{}: recording changes the run", scenario.id);
         assert_eq!(format!("{:?}", first.summary), format!("{:?}", second.summary), "{}", scenario.id);
-        let other = ready.run(8, false);
+        let other = ready.run(8, RunOptions::default());
         assert_ne!(first.summary.digest, other.summary.digest, "{}: the seed changes nothing", scenario.id);
     });
 }
@@ -96,7 +102,7 @@ fn streams_do_not_shift_each_other() {
         let ready = find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap();
         let mut links = Vec::new();
         for seed in 0..6 {
-            let recording = ready.run(seed, true).recording.unwrap();
+            let recording = ready.run(seed, RunOptions::recording(true)).recording.unwrap();
             for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
                 links.push(latencies(&recording, NodeId::new(from), NodeId::new(to)));
             }
@@ -150,7 +156,8 @@ fn the_order_of_faults_matters_only_within_an_instant() {
         let mut turned = scenario.clone();
         turned.file.faults.reverse();
         let of = |scenario: &Scenario| find(&entries, scenario).unwrap().load(scenario.clone()).unwrap();
-        let (plain, turned) = (of(&scenario).run(11, false).summary, of(&turned).run(11, false).summary);
+        let (plain, turned) =
+            (of(&scenario).run(11, RunOptions::default()).summary, of(&turned).run(11, RunOptions::default()).summary);
         assert_eq!(plain.digest, turned.digest, "{}", scenario.id);
         effective += plain.faults.iter().map(|fault| fault.effective).sum::<u64>();
         compared += 1;
@@ -184,7 +191,8 @@ fn two_protocols_run_one_body_under_the_same_fates() {
     let runs = |protocol: &str, seed| {
         let changes = [format!("protocol={protocol}"), "network.loss=0.1".to_owned(), "config.batch=8".to_owned()];
         let scenario = Scenario::read(&path, &changes).unwrap();
-        let finished = find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap().run(seed, true);
+        let finished =
+            find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap().run(seed, RunOptions::recording(true));
         assert!(finished.shows_no_violation(), "{protocol} seed {seed}: {:?}", finished.verdict);
         finished
     };

@@ -6,7 +6,6 @@ use splitbrain::scenario::Scenario;
 use splitbrain_scenario::swarm::{Choices, Swarm};
 use splitbrain_search::hunt::{Candidate, Method, hunt};
 use std::collections::BTreeSet;
-use std::sync::atomic::AtomicBool;
 use std::sync::{Condvar, Mutex};
 use std::time::Duration;
 
@@ -124,5 +123,5 @@ fn a_slow_run_keeps_no_worker_waiting() {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(2).build().unwrap();
     let candidates = [Candidate { plan: "calm".to_owned(), swarm }];
     let seeds = "0..8".parse().unwrap();
-    assert_eq!(pool.install(|| hunt(&candidates, seeds, Method::default(), &AtomicBool::new(false), |_| {}).count), 8);
+    assert_eq!(pool.install(|| hunt(&candidates, seeds, Method::default(), |_| {}).count), 8);
 }

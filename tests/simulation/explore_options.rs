@@ -11,6 +11,7 @@ use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_explore::{Ended, Explored, Limits, Options, Search, explore_with};
 use splitbrain_report::text::explored::counterexample;
+use splitbrain_scenario::RunOptions;
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -136,7 +137,10 @@ fn compare(entries: &[Entry], path: &Path, requests: u32) -> Option<Compared> {
         assert_eq!(reduced.findings.report.reached, plain.findings.report.reached, "{}", path.display());
     }
     if let Some(file) = counterexample(&scenario, &reduced.exploration) {
-        let replay = entry.load(Scenario::parse(&file.to_string(), "found", &[]).unwrap()).unwrap().run(0, false);
+        let replay = entry
+            .load(Scenario::parse(&file.to_string(), "found", &[]).unwrap())
+            .unwrap()
+            .run(0, RunOptions::default());
         let Ending::Violated(played) = replay.summary.ending else { panic!("{}: {file}", path.display()) };
         assert_eq!(played.invariant, file["expect"]["violates"], "{}", path.display());
     }

@@ -4,9 +4,9 @@
 use crate::golden_file::Golden;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, VerdictKind};
-use splitbrain_engine::faults::declared::{Fault, Shape};
+use splitbrain_engine::faults::declared::Shape;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Finished;
+use splitbrain_scenario::{Finished, RunOptions};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -179,7 +179,7 @@ fn a_crash_after_any_effect_is_survived() {
                 ];
                 let scenario = Scenario::read(&happy, &changes).unwrap();
                 let ready = find(&entries, &scenario).unwrap().load(scenario).unwrap();
-                let finished = ready.run(1, false);
+                let finished = ready.run(1, RunOptions::default());
                 // After the last effect of a node there is no crash, so the run is vacuous.
                 let verdict = &finished.verdict;
                 let survived = matches!(verdict.kind, VerdictKind::Pass | VerdictKind::Vacuous);
@@ -204,7 +204,8 @@ fn conversation(more: &str) -> Vec<String> {
     );
     let scenario = Scenario::parse(&text, "conversation", &[]).unwrap();
     let entries = built_in();
-    let finished = find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap().run(1, true);
+    let finished =
+        find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap().run(1, RunOptions::recording(true));
     let faulty = |line: &String| line.starts_with("0.0") || line.starts_with("0.1") || line.starts_with("0.2");
     lines(&finished).into_iter().filter(faulty).collect()
 }
@@ -250,7 +251,7 @@ fn a_finding_names_the_disk_that_lied() {
             "workload": {{ "operations": 300, "keys": 4 }}, "run": {{ "for": "3s" }} }}"#
         );
         let scenario = Scenario::parse(&text, "lie", &[]).unwrap();
-        find(&entries, &scenario).unwrap().load(scenario).unwrap().run(seed, false).summary
+        find(&entries, &scenario).unwrap().load(scenario).unwrap().run(seed, RunOptions::default()).summary
     };
     for protocol in ["raft", "multi-paxos", "two-phase-commit", "replicated-commit"] {
         let mut findings = 0;
@@ -292,7 +293,7 @@ fn a_disk_that_lies_makes_no_coordinator_panic() {
         let scenario = Scenario::parse(&text, "lies", &[]).unwrap_or_else(|error| panic!("{error}"));
         let ready = find(&entries, &scenario).unwrap().load(scenario).unwrap_or_else(|error| panic!("{error}"));
         for seed in seeds {
-            let ending = ready.run(seed, false).summary.ending;
+            let ending = ready.run(seed, RunOptions::default()).summary.ending;
             assert!(!matches!(ending, Ending::Violated(_)), "{protocol} seed {seed}: {ending:?}");
         }
     }

@@ -4,7 +4,7 @@
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
 use splitbrain_report::text::trace;
-use splitbrain_scenario::Finished;
+use splitbrain_scenario::{Finished, RunOptions};
 use std::path::{Path, PathBuf};
 
 const SCHEDULE: &str = "--- schedule\n";
@@ -80,7 +80,7 @@ impl Golden {
         let scenario = Scenario::parse(&text, "golden", &changes).unwrap_or_else(|error| panic!("{error}\n{text}"));
         let entries = built_in();
         let ready = find(&entries, &scenario).and_then(|entry| entry.load(scenario.clone()));
-        ready.unwrap_or_else(|error| panic!("{}: {error}", self.path.display())).run(0, true)
+        ready.unwrap_or_else(|error| panic!("{}: {error}", self.path.display())).run(0, RunOptions::recording(true))
     }
 
     /// Returns the trace of a run, with the counters of each declared fault.

@@ -6,7 +6,7 @@ use splitbrain::protocols::{multi_paxos::MultiPaxos, raft::Raft};
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, ScenarioError};
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::{Prepared, RunOptions};
 use std::collections::BTreeSet;
 
 /// A protocol with a log inside, whose replicas include n1 to n3.
@@ -45,11 +45,11 @@ const WITHOUT_EFFECT: [&str; 3] = ["reads", "clock_drift", "bootstrap"];
 
 impl Host {
     /// Loads a scenario in which the replicas miss entries, change their leader, and have bad clocks and disks.
-    fn load(&self, options: &Value) -> Result<Box<dyn Runnable>, ScenarioError> {
+    fn load(&self, options: &Value) -> Result<Box<Prepared>, ScenarioError> {
         self.load_with(options, json!({}))
     }
 
-    fn load_with(&self, options: &Value, further: Value) -> Result<Box<dyn Runnable>, ScenarioError> {
+    fn load_with(&self, options: &Value, further: Value) -> Result<Box<Prepared>, ScenarioError> {
         let mut config: Value = serde_json::from_str(self.config).unwrap();
         *self.key.split('.').fold(&mut config, |config, key| &mut config[key]) = options.clone();
         let mut file = json!({
@@ -76,7 +76,7 @@ impl Host {
         find(&built_in(), &scenario)?.load(scenario)
     }
 
-    fn ready(&self, options: &Value) -> Box<dyn Runnable> {
+    fn ready(&self, options: &Value) -> Box<Prepared> {
         self.load(options).unwrap_or_else(|error| panic!("{}: {error}", self.protocol))
     }
 
@@ -100,9 +100,9 @@ impl Host {
             let changed = self.ready(&options);
             let mut differs = |seed: usize| {
                 if seed == plain_digests.len() {
-                    plain_digests.push(plain.run(seed as u64, false).summary.digest);
+                    plain_digests.push(plain.run(seed as u64, RunOptions::default()).summary.digest);
                 }
-                let summary = changed.run(seed as u64, false).summary;
+                let summary = changed.run(seed as u64, RunOptions::default()).summary;
                 if option != "bugs" {
                     assert_eq!(summary.ending, Ending::Completed, "{name}, seed {seed}");
                 }
@@ -119,7 +119,7 @@ impl Host {
 
     fn has_the_bugs_of<P: Protocol>(&self) {
         let names = Vec::from_iter(P::BUGS.iter().map(|bug| bug.name));
-        let Summary { bugs, .. } = self.ready(&json!({ "bugs": names })).run(0, false).summary;
+        let Summary { bugs, .. } = self.ready(&json!({ "bugs": names })).run(0, RunOptions::default()).summary;
         let counted = Vec::from_iter(bugs.iter().map(|count| count.bug.clone()));
         assert_eq!(counted, Vec::from_iter(names.iter().map(|name| format!("{}.{name}", self.key))));
         assert!(bugs.iter().any(|count| count.acted > 0), "no bug has acted in {}", self.protocol);
@@ -179,7 +179,7 @@ fn each_host_has_the_planted_bugs_of_its_log() {
 #[test]
 fn a_paused_lock_server_meets_the_bug_in_rounds_of_reads() {
     let ready = LOCK_SERVICE.ready(&json!({ "bugs": ["old-round-confirmed"] }));
-    assert!((0..30).any(|seed| ready.run(seed, false).summary.bugs[0].acted > 0));
+    assert!((0..30).any(|seed| ready.run(seed, RunOptions::default()).summary.bugs[0].acted > 0));
 }
 
 #[test]
@@ -187,7 +187,7 @@ fn only_the_replicas_have_the_monotonic_clock_of_raft() {
     let changes_the_run = |node: &str| {
         let faults = json!({ "faults": [format!("clock {node} jump 200ms at 500ms")] });
         let ready = LOCK_SERVICE.load_with(&json!({ "monotonic_clock": true }), faults).unwrap();
-        ready.run(0, false).summary.faults[0].effective > 0
+        ready.run(0, RunOptions::default()).summary.faults[0].effective > 0
     };
     assert_eq!(["n1", "n5"].map(changes_the_run), [false, true]);
 

@@ -4,7 +4,6 @@ use serde_json::json;
 use splitbrain::registry::{Entry, built_in};
 use splitbrain::scenario::{Scenario, SeedRange};
 use splitbrain_search::hunt::{Candidate, Method, hunt};
-use std::sync::atomic::AtomicBool;
 
 fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {
     let text = json!({ "about": "Default settings", "protocol": entry.name, "nodes": nodes, "plan": plan });
@@ -29,7 +28,7 @@ fn candidates(entry: &Entry) -> Vec<Candidate> {
 #[test]
 fn a_program_can_hunt_with_candidates_of_its_own() {
     let entry = built_in().into_iter().find(|entry| entry.name == "echo").unwrap();
-    let hunted = hunt(&candidates(&entry), "0..4".parse().unwrap(), Method::default(), &AtomicBool::new(false), |_| {});
+    let hunted = hunt(&candidates(&entry), "0..4".parse().unwrap(), Method::default(), |_| {});
     assert!(hunted.count == 4 && hunted.found.is_empty());
 }
 
@@ -44,7 +43,7 @@ fn the_default_hunt_passes_and_leaves_nothing_untested() {
     let mut problems = Vec::new();
     for entry in entries {
         let seeds: SeedRange = "0..1000".parse().unwrap();
-        let hunted = hunt(&candidates(&entry), seeds, Method::default(), &AtomicBool::new(false), |_| {});
+        let hunted = hunt(&candidates(&entry), seeds, Method::default(), |_| {});
         let mut report = |problem: String| problems.push(format!("{}: {problem}", entry.name));
 
         if let Some(found) = hunted.found.first() {

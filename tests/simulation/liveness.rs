@@ -6,14 +6,18 @@ use splitbrain::node::Nanos;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, VerdictKind};
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_scenario::Finished;
+use splitbrain_scenario::{Finished, RunOptions};
 use std::path::Path;
 use std::process::Command;
 
 fn run_text(text: &str, seed: u64) -> Finished {
     let entries = built_in();
     let scenario = Scenario::parse(text, "liveness", &[]).unwrap_or_else(|error| panic!("{error}"));
-    find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap_or_else(|error| panic!("{error}")).run(seed, false)
+    find(&entries, &scenario)
+        .unwrap()
+        .load(scenario.clone())
+        .unwrap_or_else(|error| panic!("{error}"))
+        .run(seed, RunOptions::default())
 }
 
 /// Runs a scenario of the repository with changes.
@@ -21,7 +25,7 @@ fn run_changed(id: &str, changes: &[&str], seed: u64) -> Finished {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(id);
     let changes: Vec<String> = changes.iter().map(|change| (*change).to_owned()).collect();
     let scenario = Scenario::read(&path, &changes).unwrap_or_else(|error| panic!("{error}"));
-    find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap().run(seed, false)
+    find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap().run(seed, RunOptions::default())
 }
 
 fn checked(summary: &Summary, name: &str) -> u64 {
@@ -136,7 +140,7 @@ fn runs_are_held_to_the_bounds() {
         if scenario.id.contains("/bugs/") || scenario.file.schedule.is_some() {
             continue;
         }
-        let summary = ready.run(3, false).summary;
+        let summary = ready.run(3, RunOptions::default()).summary;
         *by_protocol.entry(scenario.file.protocol.clone()).or_insert(0) += checked(&summary, "progress");
         if let Some((wait, bound)) = summary.longest_wait_when_stable {
             let expects = &scenario.file.expect;
@@ -256,7 +260,7 @@ fn runs_are_held_to_the_bounds_after_every_plan() {
         assert!(ready.scenario().file.run.after_faults.is_some_and(|calm| calm > Nanos::ZERO), "{}", scenario.id);
         // In some seeds the plan puts clocks back so far that their timers delay the recovery until the end.
         for seed in 0..6 {
-            let summary = ready.run(seed, false).summary;
+            let summary = ready.run(seed, RunOptions::default()).summary;
             *by_protocol.entry(scenario.file.protocol.clone()).or_insert(0) += checked(&summary, "progress");
         }
     }

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::RunOptions;
 use std::collections::BTreeSet;
 
 /// Counts the acknowledged appends that the last read of their key has missed. Nothing overwrites an append.
@@ -45,7 +46,7 @@ fn assert_counted(protocol: &str, config: &Value, faults: &Value) {
 
     let mut total = 0;
     for seed in 0..5 {
-        let finished = ready.run(seed, true);
+        let finished = ready.run(seed, RunOptions::recording(true));
         let lost = missing(&finished.history);
         let summary = finished.summary;
         assert!(summary.counted.contains(&("acknowledged writes lost", lost)), "{lost}: {:?}", summary.counted);

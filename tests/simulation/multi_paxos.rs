@@ -17,6 +17,7 @@ use splitbrain_consensus::multi_paxos::{Bug, Config, Disk, Reads};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::scripted::Script;
 use splitbrain_explore::{Ended, Report, Search, Violation, explore};
+use splitbrain_scenario::RunOptions;
 
 const K: Key = Key(0);
 
@@ -146,7 +147,7 @@ fn what_makes_no_sense_is_refused() {
 #[test]
 fn a_leader_does_not_learn_what_its_successor_has_chosen() {
     let scenario = Scenario::parse(include_str!("late_decision.json"), "late-decision", &[]).unwrap();
-    let finished = find(&built_in(), &scenario).unwrap().load(scenario).unwrap().run(0, false);
+    let finished = find(&built_in(), &scenario).unwrap().load(scenario).unwrap().run(0, RunOptions::default());
     assert!(finished.shows_no_violation(), "{:?}", finished.verdict.reasons);
     assert!(finished.summary.reached.contains(&("Decided", 0)), "{:?}", finished.summary.reached);
 }

@@ -4,13 +4,13 @@ use serde_json::{Value, json};
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Finished;
+use splitbrain_scenario::{Finished, RunOptions};
 use std::collections::BTreeSet;
 
 fn run(scenario: &Value, overrides: &[&str], seed: u64) -> Finished {
     let overrides: Vec<String> = overrides.iter().map(|change| (*change).to_owned()).collect();
     let scenario = Scenario::parse(&scenario.to_string(), "test.json", &overrides).unwrap();
-    find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap().run(seed, true)
+    find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap().run(seed, RunOptions::recording(true))
 }
 
 /// Both servers lose all data in an outage, during which the clients move on to new keys.

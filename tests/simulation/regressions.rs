@@ -4,6 +4,7 @@
 
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, VerdictKind};
+use splitbrain_scenario::RunOptions;
 
 #[test]
 fn each_failure_needs_its_bug() {
@@ -14,7 +15,7 @@ fn each_failure_needs_its_bug() {
         let verdict = |changes: &[&str]| {
             let changes: Vec<String> = changes.iter().map(|change| (*change).to_owned()).collect();
             let scenario = Scenario::read(&path, &changes).unwrap();
-            find(&built_in(), &scenario).unwrap().load(scenario).unwrap().run(0, false)
+            find(&built_in(), &scenario).unwrap().load(scenario).unwrap().run(0, RunOptions::default())
         };
         let failed = verdict(&[]).verdict;
         assert_eq!(failed.kind, VerdictKind::Pass, "{}: {:?}", path.display(), failed.reasons);

@@ -9,17 +9,17 @@ use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::schedule::of_recording;
-use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_scenario::{Finished, Prepared, RunOptions};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::PathBuf;
 
 /// Replays a run from the schedule of its recording.
-fn replayed(entries: &[Entry], scenario: &Scenario, ready: &dyn Runnable, finished: &Finished) -> Finished {
+fn replayed(entries: &[Entry], scenario: &Scenario, ready: &Prepared, finished: &Finished) -> Finished {
     let mut played = scenario.clone();
     let lines = of_recording(finished.recording.as_ref().unwrap(), scenario.file.nodes);
     played.file = ready.scenario().file.clone().played(lines);
-    find(entries, &played).unwrap().load(played.clone()).unwrap().run(0, true)
+    find(entries, &played).unwrap().load(played.clone()).unwrap().run(0, RunOptions::recording(true))
 }
 
 /// Returns the ending of a run without aspects that a schedule cannot show. It has no time in which a run could stall,
@@ -81,7 +81,7 @@ fn play(step: usize, seeds: Range<u64>) -> Played {
             return played;
         }
         for seed in seeds.clone() {
-            let live = ready.run(seed, true);
+            let live = ready.run(seed, RunOptions::recording(true));
             assert_same(&scenario.id, seed, &live, &replayed(&entries, &scenario, &*ready, &live));
             played.runs += 1;
             played.violated += u64::from(matches!(live.summary.ending, Ending::Violated(_)));
@@ -127,7 +127,7 @@ fn led_by_n1(lines: &[&str]) -> Finished {
     let text = serde_json::json!({ "about": "x", "protocol": "raft", "nodes": 3, "schedule": lines }).to_string();
     let entries = built_in();
     let scenario = Scenario::parse(&text, "led", &[]).unwrap();
-    find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap().run(0, true)
+    find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap().run(0, RunOptions::recording(true))
 }
 
 /// Returns the client history in short form, such as `0 invoke c1#1`.

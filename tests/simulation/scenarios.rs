@@ -5,11 +5,10 @@ use rayon::prelude::*;
 use splitbrain::registry::built_in;
 use splitbrain::scenario::VerdictKind;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Finished;
+use splitbrain_scenario::{Finished, RunOptions};
 use splitbrain_search::first::first;
 use std::path::Path;
 use std::sync::LazyLock;
-use std::sync::atomic::AtomicBool;
 
 /// The number of seeds per scenario.
 const SEEDS: u64 = 12;
@@ -49,7 +48,7 @@ fn sweep(path: &Path) -> Swept {
     // Faults that occur with only some of the seeds need more seeds.
     let rare = declared.iter().any(|fault| fault.timing.seeds.is_some());
     for seed in 0..if rare { SEEDS * 5 } else { SEEDS } {
-        let finished = ready.run(seed, false);
+        let finished = ready.run(seed, RunOptions::default());
         let (verdict, summary) = (finished.verdict, finished.summary);
         // Many scenarios contain random faults. With some seeds one of them has no effect, or together they prevent all
         // operations.
@@ -116,7 +115,7 @@ fn a_partition_of_a_silent_link_has_no_effect() {
     }"#;
     let scenario = splitbrain::scenario::Scenario::parse(text, "silent", &[]).unwrap();
     let ready = splitbrain::registry::find(&entries, &scenario).unwrap().load(scenario.clone()).unwrap();
-    let summary = ready.run(1, false).summary;
+    let summary = ready.run(1, RunOptions::default()).summary;
     let fault = &summary.faults[0];
     assert_eq!((fault.scheduled, fault.applied, fault.effective), (1, 1, 0));
     assert_eq!(summary.traffic.cut, 0);
@@ -143,7 +142,7 @@ fn a_simulation_from_a_file_is_the_run_of_the_command_line() {
     let run = Simulation::<Raft>::from_file(&path).unwrap().seed(7).run();
     let (_, ready) = load(&built_in(), &path);
     assert_eq!(run.verdict.kind, VerdictKind::Pass);
-    assert_eq!(run.summary.digest, ready.run(7, false).summary.digest);
+    assert_eq!(run.summary.digest, ready.run(7, RunOptions::default()).summary.digest);
     assert!(run.history.len() > 100 && run.recording.is_none());
 }
 
@@ -156,8 +155,8 @@ fn every_scenario_passes_as_shipped() {
 
 fn unmet_as_shipped(path: &Path) -> Option<String> {
     let (scenario, ready) = load(&built_in(), path);
-    let run = |seed| ready.run(seed, false);
-    let found = first(&scenario.file.expect, scenario.file.seeds_to_run(), run, &AtomicBool::new(false), |_| {});
+    let run = |seed| ready.run(seed, RunOptions::default());
+    let found = first(&scenario.file.expect, scenario.file.seeds_to_run(), run, |_| {});
     let (seed, Finished { verdict, .. }) = found.expect("nobody interrupts");
     // A sweep must include the default seed.
     let swept = scenario.file.schedule.is_some() || scenario.file.seeds_to_sweep().all().contains(&seed);

@@ -6,7 +6,6 @@ use splitbrain::scenario::Scenario;
 use splitbrain_scenario::swarm::Swarm;
 use splitbrain_search::hunt::{Candidate, Method, hunt};
 use std::collections::BTreeSet;
-use std::sync::atomic::AtomicBool;
 
 fn swarm(entry: &Entry, more: &str, overrides: &[&str]) -> Swarm {
     let nodes = entry.sizes[0];
@@ -94,7 +93,7 @@ fn correct_protocols_survive_every_plan() {
         let candidates: Vec<Candidate> = entry.plans().iter().map(|plan| plan.name).filter_map(candidate).collect();
         let count = candidates.len() as u64;
         let seeds = format!("5000..{}", 5000 + count).parse().unwrap();
-        let hunted = hunt(&candidates, seeds, Method { first: true }, &AtomicBool::new(false), |_| {});
+        let hunted = hunt(&candidates, seeds, Method { first: true }, |_| {});
         let found = hunted.found.first().map(|found| (found.seed, &found.evidence, &found.drawn.scenario().overrides));
         assert_eq!(found, None, "{}", entry.name);
         assert_eq!(hunted.count, count, "{}", entry.name);

@@ -5,15 +5,14 @@ use rayon::prelude::*;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, VerdictKind};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
-use splitbrain_report::explain::explanation::Explanation;
+use splitbrain_explain::explanation::Explanation;
 use splitbrain_report::text::trace::begins_step;
-use splitbrain_scenario::{Runnable, ScenarioFile};
+use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 use splitbrain_search::shrink::{Reason, first_failure, shrink_settings, shrink_steps};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::AtomicBool;
 
 /// A fifth of the budget of `trace --why`. The longest runs therefore keep more steps here.
-const BUDGET: u64 = splitbrain_report::explain::explanation::BUDGET / 5;
+const BUDGET: u64 = splitbrain_explain::explanation::BUDGET / 5;
 
 /// The bugs that are listed only after `shrink`. In the whole run, they act long before the steps that show it.
 const ONLY_WHEN_SHRUNK: [&str; 2] = ["hash-ring/bugs/modulo-behind-ring", "raft/bugs/direct-switch"];
@@ -27,21 +26,20 @@ fn steps_of_bugs(recording: &Recording) -> Vec<usize> {
 }
 
 /// Returns the length of the explanation, and whether it has a step of the bug.
-fn explain(ready: &dyn Runnable, seed: u64) -> (usize, bool) {
-    let mut finished = ready.run(seed, true);
+fn explain(ready: &Prepared, seed: u64) -> (usize, bool) {
+    let mut finished = ready.run(seed, RunOptions::recording(true));
     let acted = steps_of_bugs(finished.recording.as_ref().unwrap());
     finished.recording.as_mut().unwrap().bugs_acted.clear();
 
-    let found = Explanation::of(ready, (seed, &finished), BUDGET, &AtomicBool::new(false), &mut |_| {}).unwrap();
+    let found = Explanation::of(ready, (seed, &finished), BUDGET, &mut |_| {}).unwrap();
     let steps = [found.steps, found.cycle.unwrap_or_default()].concat();
     (steps.len(), steps.iter().any(|step| acted.contains(step)))
 }
 
-fn shrunk(scenario: &Scenario, ready: &dyn Runnable, seed: u64) -> Box<dyn Runnable> {
+fn shrunk(scenario: &Scenario, ready: &Prepared, seed: u64) -> Box<Prepared> {
     let reason = |summary: &_| Reason::of(summary, &scenario.file.expect).map(|(reason, _)| reason);
-    let (replay, whole) = (ready.steps(seed).unwrap(), reason(&ready.run(seed, false).summary));
-    let remaining =
-        shrink_steps(&*replay, &|summary| reason(summary) == whole, u64::MAX, &AtomicBool::new(false), &mut |_| {});
+    let (replay, whole) = (ready.steps(seed).unwrap(), reason(&ready.run(seed, RunOptions::default()).summary));
+    let remaining = shrink_steps(&*replay, &|summary| reason(summary) == whole, u64::MAX, &mut |_| {});
     let recording = replay.play(&remaining.unwrap().steps, true).recording.unwrap();
 
     let lines = splitbrain_engine::run::schedule::of_recording(&recording, scenario.file.nodes);
@@ -52,7 +50,7 @@ fn shrunk(scenario: &Scenario, ready: &dyn Runnable, seed: u64) -> Box<dyn Runna
 /// Returns the length of the explanation for the first failing seed, or the scenario if the bug is not in it.
 fn length(path: &Path) -> Result<usize, String> {
     let (scenario, ready) = load(&built_in(), path);
-    let seed = (0..400).find(|seed| ready.run(*seed, false).verdict.kind == VerdictKind::Pass).unwrap();
+    let seed = (0..400).find(|seed| ready.run(*seed, RunOptions::default()).verdict.kind == VerdictKind::Pass).unwrap();
     let (length, has_bug) = match ONLY_WHEN_SHRUNK.contains(&scenario.id.as_str()) {
         true => explain(&*shrunk(&scenario, &*ready, seed), 0),
         false => explain(&*ready, seed),
@@ -101,7 +99,7 @@ fn a_simplified_scenario_keeps_the_step_of_its_bug() {
         let prepare = |file: &ScenarioFile| entry.load(scenario.with_file(file.clone()).ok()?).ok();
 
         let failure = first_failure(&prepare, &scenario.file, 0).unwrap();
-        let simple = shrink_settings(&prepare, failure, &AtomicBool::new(false), |_| {});
+        let simple = shrink_settings(&prepare, failure, |_| {});
         let (length, has_bug) = explain(&*prepare(&simple.file).unwrap(), simple.seed());
         assert!(has_bug && length < 100, "{id}: {length} steps");
     }

@@ -13,6 +13,7 @@ use splitbrain_core::spec::measure::{Sample, Unit};
 use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::faults::declared::{Fault, Length, Timing};
 use splitbrain_engine::observe::requests::Needs;
+use splitbrain_scenario::RunOptions;
 
 /// Returns a sentence for each limit of the samples, for all plots.
 pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
@@ -155,7 +156,9 @@ fn idle_series(experiment: &Experiment, lacks_controls: bool) -> Vec<String> {
             continue;
         }
 
-        let (finished, story) = point.ready.run_with_story(experiment.file.seeds.first, false);
+        let finished =
+            point.ready.run(experiment.file.seeds.first, RunOptions { story: true, ..RunOptions::default() });
+        let story = &finished.observations.story;
         let service = &finished.summary.clients.service;
         let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
         if service.end <= begins {
@@ -187,7 +190,7 @@ fn local_answers(experiment: &Experiment, points: &[Point]) -> Option<String> {
         return None;
     }
 
-    let requests = point.ready.run_with(experiment.file.seeds.first, Default::default()).observations.requests;
+    let requests = point.ready.run(experiment.file.seeds.first, Default::default()).observations.requests;
     let local = requests.measured().find(|request| request.needs == Needs::Node)?;
     let other = requests.measured().find(|request| request.needs == Needs::Cluster)?;
     Some(format!("one node may answer `{}` alone: `--operation {}` leaves that out", local.kind, other.kind))
@@ -202,7 +205,7 @@ fn empty_reads(experiment: &Experiment, points: &[Point]) -> Option<String> {
         return None;
     }
 
-    let requests = point.ready.run_with(experiment.file.seeds.first, Default::default()).observations.requests;
+    let requests = point.ready.run(experiment.file.seeds.first, Default::default()).observations.requests;
     let is_counted = |kind| experiment.file.operation.as_ref().is_none_or(|counted| counted == kind);
     let kind = requests.measured().find(|request| request.finds_nothing && is_counted(request.kind))?.kind;
 

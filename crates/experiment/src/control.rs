@@ -10,7 +10,6 @@ use crate::unmeasured::Unmeasured;
 use crate::workers::workers;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_scenario::Problem;
-use std::sync::atomic::AtomicBool;
 
 /// The smallest difference that counts as a change, as a share of the larger value.
 const CHANGE_MIN: f64 = 0.05;
@@ -47,14 +46,9 @@ pub(super) fn problems(experiment: &Experiment) -> Vec<Problem> {
 ///
 /// # Errors
 /// Returns an error for the same reasons as [`measure()`](crate::measure()).
-pub fn controls(
-    experiment: &Experiment,
-    measured: &Measured,
-    jobs: usize,
-    interrupted: &AtomicBool,
-) -> Result<Vec<ControlFinding>, Unmeasured> {
+pub fn controls(experiment: &Experiment, measured: &Measured, jobs: usize) -> Result<Vec<ControlFinding>, Unmeasured> {
     let pool = workers(jobs)?;
-    controls_with(experiment, measured, &mut |points, _| pool.install(|| at_point(experiment, points, interrupted)))
+    controls_with(experiment, measured, &mut |points, _| pool.install(|| at_point(experiment, points)))
 }
 
 /// Returns the samples of a point that a control has changed; `None` after an interrupt. Also learns whether the point
@@ -62,7 +56,7 @@ pub fn controls(
 pub(crate) type Sampler<'s> = dyn FnMut(&[&Point], bool) -> Result<Option<Samples>, Unmeasured> + 's;
 
 /// Returns the points that the controls need in any case: the last one of each of their series.
-pub(crate) fn first_points<'e>(experiment: &'e Experiment) -> Vec<(&'e Control, &'e Point<'e>)> {
+pub(crate) fn first_points<'e>(experiment: &'e Experiment) -> Vec<(&'e Control, &'e Point)> {
     let mut points = Vec::new();
     for control in &experiment.file.controls {
         for series in series_of(experiment, control) {

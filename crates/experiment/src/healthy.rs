@@ -34,7 +34,7 @@ pub(crate) fn slow_series(experiment: &Experiment, measured: &Measured) -> Vec<S
         let (mut missed, mut missed_later, mut all) = (0, 0, 0);
         let mut stalls = false;
         for seed in experiment.file.seeds.all().take(SEEDS) {
-            let finished = healthy.ready.run_with(seed, Default::default());
+            let finished = healthy.ready.run(seed, Default::default());
             stalls |= matches!(finished.summary.ending, Ending::Stalled(_));
             let requests = counted_requests(&experiment.file, &finished);
             let first = requests.counted().find(|request| request.outcome.is_success()).map(|request| request.end);

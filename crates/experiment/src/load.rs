@@ -13,12 +13,12 @@ use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{
-    Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, id_of, set_value, with_usual_keys,
+    Prepared, Problem, Scenario, ScenarioError, SeedRange, Strict, id_of, set_value, with_usual_keys,
 };
 use std::path::Path;
 
 /// An experiment that is ready to run.
-pub struct Experiment<'r> {
+pub struct Experiment {
     /// The path under `scenarios/`, without `.json`.
     pub id: String,
     /// The path as the user gave it, for the command that repeats the experiment.
@@ -30,7 +30,7 @@ pub struct Experiment<'r> {
     /// The positions on the y axis, with their labels.
     pub ys: Vec<(f64, String)>,
     /// All points, sorted by series, then by x, then by y.
-    pub points: Vec<Point<'r>>,
+    pub points: Vec<Point>,
     /// The experiment of the second plot.
     pub below: Option<Box<Self>>,
     /// The protocols, for variants of the points.
@@ -40,7 +40,7 @@ pub struct Experiment<'r> {
 }
 
 /// A point of the chart: a scenario that is run from every seed.
-pub struct Point<'r> {
+pub struct Point {
     /// The index of the series.
     pub series: usize,
     /// The index of the position on the x axis.
@@ -48,12 +48,12 @@ pub struct Point<'r> {
     /// The index of the position on the y axis.
     pub y: usize,
     /// The scenario, ready to run.
-    pub ready: Box<dyn Runnable + 'r>,
+    pub ready: Box<Prepared>,
     /// The scenario as JSON. Two points with the same text are equal.
     pub text: String,
 }
 
-impl Point<'_> {
+impl Point {
     /// Returns the number of nodes as it is written.
     pub(crate) fn nodes(&self) -> u32 {
         let written = serde_json::from_str(&self.text).ok().and_then(|scenario| nodes_in(&scenario));
@@ -99,7 +99,7 @@ pub fn too_large(points: usize, seeds: SeedRange) -> Option<String> {
     }
 }
 
-impl<'r> Experiment<'r> {
+impl Experiment {
     /// Creates an experiment from a file that was already parsed.
     ///
     /// # Errors
@@ -179,7 +179,7 @@ impl<'r> Experiment<'r> {
     }
 
     /// Returns the scenario that each plot runs at the position of a point.
-    pub fn points_at<'e>(&'e self, point: &'e Point<'r>) -> Vec<&'e Point<'r>> {
+    pub fn points_at<'e>(&'e self, point: &'e Point) -> Vec<&'e Point> {
         let position = |point: &Point| (point.series, point.x, point.y);
         let own = |plot: &'e Self| {
             plot.points.binary_search_by_key(&position(point), position).map(|place| &plot.points[place])
@@ -188,16 +188,12 @@ impl<'r> Experiment<'r> {
     }
 
     /// Returns the scenario that each plot runs at the position of a point, with the changes in `set`.
-    pub(crate) fn changed_points(
-        &self,
-        point: &Point<'r>,
-        set: &Map<String, Value>,
-    ) -> Result<Vec<Point<'static>>, String> {
+    pub(crate) fn changed_points(&self, point: &Point, set: &Map<String, Value>) -> Result<Vec<Point>, String> {
         self.points_at(point).into_iter().map(|own| self.changed(own, set)).collect()
     }
 
     /// Returns the points of each series that has any.
-    pub fn by_series(&self) -> impl Iterator<Item = &[Point<'r>]> {
+    pub fn by_series(&self) -> impl Iterator<Item = &[Point]> {
         self.points.chunk_by(|one, next| one.series == next.series)
     }
 
@@ -208,7 +204,7 @@ impl<'r> Experiment<'r> {
     }
 
     /// Returns a point with further changes of its scenario.
-    pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point<'static>, String> {
+    pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point, String> {
         let mut scenario: Value = serde_json::from_str(&point.text).map_err(|error| error.to_string())?;
         for (path, value) in set {
             set_value(&mut scenario, path, value.clone())?;
@@ -232,7 +228,7 @@ impl<'r> Experiment<'r> {
     /// # Errors
     /// Returns an error if the scenario is invalid with these nodes, although it was valid with those of the first
     /// seed.
-    pub fn with_drawn(&self, point: &Point, seed: u64) -> Result<Option<Box<dyn Runnable>>, String> {
+    pub fn with_drawn(&self, point: &Point, seed: u64) -> Result<Option<Box<Prepared>>, String> {
         let Some(text) = for_seed(&point.text, &self.file, point.series, seed)? else { return Ok(None) };
         ready(&self.entries, &text, &self.origin).map(Some).map_err(|error| error.to_string())
     }
@@ -269,10 +265,7 @@ impl<'r> Experiment<'r> {
 }
 
 /// Creates the experiment of the second plot, if the file has one.
-fn below(
-    entries: &[Entry],
-    strict: &Strict<ExperimentFile>,
-) -> Result<Option<Box<Experiment<'static>>>, ScenarioError> {
+fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Box<Experiment>>, ScenarioError> {
     let Some(Plot { metric, measured, statistic, laws, below }) = strict.file.below.clone() else { return Ok(None) };
     if !matches!(strict.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars) {
         return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
@@ -297,7 +290,7 @@ fn points(
     strict: &Strict<ExperimentFile>,
     xs: &[Place],
     ys: &[Place],
-) -> Result<Vec<Point<'static>>, ScenarioError> {
+) -> Result<Vec<Point>, ScenarioError> {
     let count = strict.file.series.len().saturating_mul(xs.len()).saturating_mul(ys.len());
     if let Some(why) = too_large(count, strict.file.seeds) {
         return Err(strict.error(vec![Problem::at(if count > POINTS_MAX { "x" } else { "seeds" }, why)]));
@@ -332,7 +325,7 @@ fn spot(axis: &str, place: &Place) -> String {
     if place.label.is_empty() { String::new() } else { format!(", {axis} = {}", place.label) }
 }
 
-fn ready(entries: &[Entry], text: &str, origin: &str) -> Result<Box<dyn Runnable>, ScenarioError> {
+fn ready(entries: &[Entry], text: &str, origin: &str) -> Result<Box<Prepared>, ScenarioError> {
     let scenario = Scenario::parse_with_recovery(text, origin, &[])?;
     find(entries, &scenario)?.load(scenario)
 }

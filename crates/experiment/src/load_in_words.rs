@@ -18,7 +18,7 @@ pub struct LoadInWords {
     pub operations: Vec<String>,
 }
 
-impl Experiment<'_> {
+impl Experiment {
     /// Returns whether two plots have the same scenarios, so that their runs serve both.
     pub fn shares_runs_with(&self, other: &Experiment) -> bool {
         self.points.iter().map(|point| &point.text).eq(other.points.iter().map(|point| &point.text))

@@ -47,7 +47,7 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
     found
 }
 
-fn family_of<'p>(point: &'p Point, entries: &[Entry]) -> Option<(&'p Point<'p>, FamilyInfo)> {
+fn family_of<'p>(point: &'p Point, entries: &[Entry]) -> Option<(&'p Point, FamilyInfo)> {
     let protocol = &point.ready.scenario().file.protocol;
     entries.iter().find(|entry| entry.name == protocol).map(|entry| (point, entry.family.clone()))
 }

@@ -15,9 +15,9 @@ use splitbrain_engine::observe::requests::{Latencies, Requests};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
-use splitbrain_scenario::{Finished, VerdictKind};
+use splitbrain_scenario::{Finished, RunOptions, VerdictKind};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The number of seeds that are run at a time.
 const CHUNK: usize = 4096;
@@ -108,7 +108,6 @@ pub fn measure(
     experiment: &Experiment,
     kept: &mut Checkpoint,
     jobs: usize,
-    interrupted: &AtomicBool,
     mut progress: impl FnMut(u64, u64),
 ) -> Result<Measured, Unmeasured> {
     let pool = workers(jobs)?;
@@ -123,7 +122,7 @@ pub fn measure(
             Some(found) => found,
             None => {
                 let stopped = || Unmeasured::Interrupted(done, experiment.points.len());
-                let found = pool.install(|| at_point(experiment, &own, interrupted))?.ok_or_else(stopped)?;
+                let found = pool.install(|| at_point(experiment, &own))?.ok_or_else(stopped)?;
                 for ((plot, point), samples) in plots().zip(&found) {
                     kept.keep_readings(plot, point, samples).map_err(Unmeasured::Failed)?;
                 }
@@ -174,12 +173,8 @@ pub(crate) fn stacked(experiment: &Experiment, points: Vec<Samples>) -> Measured
 }
 
 /// Returns the samples at one position, for which each plot has a point; `None` after an interrupt.
-pub(crate) fn at_point(
-    experiment: &Experiment,
-    points: &[&Point],
-    interrupted: &AtomicBool,
-) -> Result<Option<Samples>, Unmeasured> {
-    from_journal(experiment, points, &mut Journal::none(), interrupted).map_err(|(_, why)| why)
+pub(crate) fn at_point(experiment: &Experiment, points: &[&Point]) -> Result<Option<Samples>, Unmeasured> {
+    from_journal(experiment, points, &mut Journal::none()).map_err(|(_, why)| why)
 }
 
 /// Returns the samples at one position for the seeds of a journal. Of several failures, returns the one with the lowest
@@ -188,7 +183,6 @@ pub(crate) fn from_journal(
     experiment: &Experiment,
     points: &[&Point],
     journal: &mut Journal,
-    interrupted: &AtomicBool,
 ) -> Result<Option<Samples>, (u64, Unmeasured)> {
     let mut plots: Samples = experiment.plots().map(|_| Vec::new()).collect();
     let own: Vec<u64> = journal.own(experiment.file.seeds).collect();
@@ -196,7 +190,7 @@ pub(crate) fn from_journal(
         let (lowest, broken) = (AtomicU64::new(u64::MAX), OnceLock::new());
         let one = |seed: u64| {
             // Seeds after a failure are not needed.
-            if interrupted.load(Ordering::Relaxed) || seed > lowest.load(Ordering::Relaxed) {
+            if interrupt::is_set() || seed > lowest.load(Ordering::Relaxed) {
                 return None;
             }
             let record =
@@ -205,7 +199,7 @@ pub(crate) fn from_journal(
                 lowest.fetch_min(seed, Ordering::Relaxed);
             }
             // An interrupt may have ended the run early.
-            (!interrupted.load(Ordering::Relaxed)).then_some(record)
+            (!interrupt::is_set()).then_some(record)
         };
 
         let records = journal.results_until_failure(seeds, &one);
@@ -259,7 +253,10 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
         experiment.points.first().ok_or_else(|| Unmeasured::Failed("the experiment has no points".to_owned()))?;
     let seed = experiment.file.seeds.first;
     let drawn = experiment.with_drawn(point, seed).map_err(Unmeasured::Failed)?;
-    let finished = drawn.as_ref().unwrap_or(&point.ready).measure(seed, true, None);
+    let finished = drawn
+        .as_ref()
+        .unwrap_or(&point.ready)
+        .run(seed, RunOptions { operations: true, ..RunOptions::recording(true) });
     if interrupt::is_set() {
         return Err(Unmeasured::Interrupted(0, 1));
     }
@@ -286,7 +283,7 @@ fn run(experiment: &Experiment, points: &[&Point], seed: u64) -> Result<Record<R
 }
 
 /// Returns the plots that have the same scenario as a point, and so share its runs.
-fn plots_of<'e>(experiment: &'e Experiment, points: &[&Point], point: &Point) -> Vec<&'e Experiment<'e>> {
+fn plots_of<'e>(experiment: &'e Experiment, points: &[&Point], point: &Point) -> Vec<&'e Experiment> {
     experiment.plots().zip(points).filter(|(_, other)| other.text == point.text).map(|(plot, _)| plot).collect()
 }
 
@@ -305,12 +302,12 @@ fn run_for(
     let survives =
         experiment.plots().any(|plot| plot.file.metric.counts_violations() || plot.file.metric.counts_losses());
     let counts_losses = any(Metric::counts_losses) || survives && any(Metric::is_about_clients);
-    let options = || splitbrain_scenario::RunOptions { counts_losses, ..Default::default() };
-    let run_with = |metric: &Metric| match metric {
-        Metric::OfFamily(family) => {
-            ready.measure_with(seed, options(), Some((family.name(), &family.arguments(scenario.nodes))))
-        }
-        _ => ready.measure_with(seed, options(), None),
+    let run_with = |metric: &Metric| {
+        let measure = match metric {
+            Metric::OfFamily(family) => Some((family.name().to_owned(), family.arguments(scenario.nodes))),
+            _ => None,
+        };
+        ready.run(seed, RunOptions { counts_losses, operations: true, measure, ..RunOptions::default() })
     };
 
     // One run serves all plots, but it can take only one measure of the family.

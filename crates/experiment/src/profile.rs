@@ -25,11 +25,11 @@ use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::per_second::PerSecond;
+use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{
-    RunOptions, Runnable, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact,
+    Prepared, RunOptions, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact,
 };
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The percentile of the latency.
 const TAIL: u64 = 99;
@@ -245,12 +245,7 @@ impl Profile {
     ///
     /// # Errors
     /// Returns an error after an interrupt.
-    pub fn measure(
-        &mut self,
-        jobs: usize,
-        interrupted: &AtomicBool,
-        progress: &mut dyn FnMut(u64, u64),
-    ) -> Result<(), Unmeasured> {
+    pub fn measure(&mut self, jobs: usize, progress: &mut dyn FnMut(u64, u64)) -> Result<(), Unmeasured> {
         let pool = workers(jobs)?;
         let (count, each) = (self.points.len(), self.seeds.count() as u64);
         for place in 0..count {
@@ -262,10 +257,10 @@ impl Profile {
                 Stress::Crashes => Ok(self.run(&*self.ready(point, seed)?, seed)),
                 _ => Ok(self.run(&*shared, seed)),
             };
-            let one = |seed| (!interrupted.load(Ordering::Relaxed)).then(|| run(seed));
+            let one = |seed| (!interrupt::is_set()).then(|| run(seed));
             let runs: Vec<_> = pool.install(|| self.seeds.all().into_par_iter().map(one).collect());
             // An interrupt may have ended a run early.
-            if interrupted.load(Ordering::Relaxed) {
+            if interrupt::is_set() {
                 return Err(Unmeasured::Interrupted(place, count));
             }
             self.points[place].runs =
@@ -327,7 +322,7 @@ impl Profile {
         changes.into_iter().filter_map(|(is_needed, change)| is_needed.then_some(change)).collect()
     }
 
-    fn ready(&self, point: &ProfilePoint, seed: u64) -> Result<Box<dyn Runnable>, String> {
+    fn ready(&self, point: &ProfilePoint, seed: u64) -> Result<Box<Prepared>, String> {
         let Subject { name, scenario } = &self.subjects[point.subject];
         let changed = Scenario::parse_with_recovery(&scenario.text, &scenario.origin, &self.overrides(point, seed));
         changed.and_then(|changed| find(&self.entries, &changed)?.load(changed)).map_err(|error| {
@@ -336,8 +331,8 @@ impl Profile {
         })
     }
 
-    fn run(&self, ready: &dyn Runnable, seed: u64) -> ProfiledRun {
-        let finished = ready.measure_with(seed, RunOptions { counts_losses: true, ..RunOptions::default() }, None);
+    fn run(&self, ready: &Prepared, seed: u64) -> ProfiledRun {
+        let finished = ready.run(seed, RunOptions { counts_losses: true, operations: true, ..RunOptions::default() });
         let is_undecided = matches!(finished.summary.ending, Ending::Undecided(_) | Ending::Unplayable(_));
 
         // A cluster that is too slow is not unsafe. The other gauges show it.

@@ -9,16 +9,14 @@ use crate::measure::{Measured, Samples, at_point, failed_at, from_journal, scena
 use crate::unmeasured::Unmeasured;
 use crate::workers::{Workers, workers};
 use splitbrain_results::Journal;
-use std::sync::atomic::AtomicBool;
 
 /// The measurement of one experiment.
 pub struct Recorded<'r> {
-    experiment: &'r Experiment<'r>,
+    experiment: &'r Experiment,
     journal: &'r mut Journal,
     /// The number of the next part.
     part: usize,
     pool: Workers,
-    interrupted: &'r AtomicBool,
     /// The scenario and the seed of the run that has stopped the measurement of a point.
     pub failed_run: Option<(String, u64)>,
 }
@@ -37,9 +35,8 @@ impl<'r> Recorded<'r> {
         experiment: &'r Experiment,
         (journal, part): (&'r mut Journal, usize),
         jobs: usize,
-        interrupted: &'r AtomicBool,
     ) -> Result<Self, Unmeasured> {
-        Ok(Recorded { experiment, journal, part, pool: workers(jobs)?, interrupted, failed_run: None })
+        Ok(Recorded { experiment, journal, part, pool: workers(jobs)?, failed_run: None })
     }
 
     /// Does what [`measure()`](crate::measure()) and [`controls`](crate::controls) do. Calls `progress` with the
@@ -55,7 +52,7 @@ impl<'r> Recorded<'r> {
         let measured = stacked(experiment, self.points(progress)?);
         let controls = controls_with(experiment, &measured, &mut |points, is_part| match is_part {
             true => self.next_part(points).map_err(|(_, why)| why),
-            false => self.pool.install(|| at_point(experiment, points, self.interrupted)),
+            false => self.pool.install(|| at_point(experiment, points)),
         });
         Ok((controls?, measured))
     }
@@ -98,6 +95,6 @@ impl<'r> Recorded<'r> {
     fn next_part(&mut self, points: &[&Point]) -> Result<Option<Samples>, (u64, Unmeasured)> {
         self.journal.begin(self.part);
         self.part += 1;
-        self.pool.install(|| from_journal(self.experiment, points, self.journal, self.interrupted))
+        self.pool.install(|| from_journal(self.experiment, points, self.journal))
     }
 }

@@ -10,6 +10,7 @@ use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
+use splitbrain_scenario::RunOptions;
 
 /// A reason why a series says nothing about its question.
 #[derive(Clone, Debug)]
@@ -112,7 +113,7 @@ impl Seen {
         for (seed, point) in experiment.file.seeds.all().flat_map(|seed| points.iter().map(move |point| (seed, point)))
         {
             let drawn = experiment.with_drawn(point, seed).ok().flatten();
-            seen.add(&drawn.as_ref().unwrap_or(&point.ready).run(seed, false).summary);
+            seen.add(&drawn.as_ref().unwrap_or(&point.ready).run(seed, RunOptions::default()).summary);
             if interrupt::is_set() {
                 return Seen::default();
             }

@@ -2,7 +2,7 @@
 
 use splitbrain_core::node::correction::{Replaced, correct_from};
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_scenario::{RunOptions, Runnable};
+use splitbrain_scenario::{Prepared, RunOptions};
 
 /// A run whose nodes are correct from one step on.
 pub struct Corrected {
@@ -14,16 +14,16 @@ pub struct Corrected {
 
 impl Corrected {
     /// Repeats the run from `seed`. Returns `None` if its schedule cannot be played.
-    pub fn from_step(ready: &dyn Runnable, seed: u64, step: u64) -> Option<Self> {
+    pub fn from_step(ready: &Prepared, seed: u64, step: u64) -> Option<Self> {
         let (recording, replaced) = correct_from(step, || again(ready, seed));
         Some(Corrected { recording: recording?, replaced })
     }
 }
 
-fn again(ready: &dyn Runnable, seed: u64) -> Option<Recording> {
+fn again(ready: &Prepared, seed: u64) -> Option<Recording> {
     let file = &ready.scenario().file;
     if file.schedule.is_none() {
-        return ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) }).recording;
+        return ready.run(seed, RunOptions { words: true, ..RunOptions::recording(true) }).recording;
     }
     // A correct node makes later lines impossible, which must not change the revision that plays them.
     let mut replay = ready.steps(0).ok()?;

@@ -7,7 +7,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_scenario::{Finished, Prepared, RunOptions};
 use splitbrain_search::shrink::Reason;
 
 /// It is empty unless the nodes run programs.
@@ -33,7 +33,7 @@ pub struct Crash {
 
 impl Examined {
     /// Examines the run of a seed. `finished` saves repeating it, if it has a recording.
-    pub fn of(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: Option<&Finished>) -> Self {
+    pub fn of(entry: &Entry, ready: &Prepared, seed: u64, finished: Option<&Finished>) -> Self {
         let expect = &ready.scenario().file.expect;
         let fails = |run: &Finished| Reason::of(&run.summary, expect).is_some();
         let is_undecided = |run: &Finished| matches!(run.summary.ending, Ending::Undecided(_));
@@ -42,7 +42,8 @@ impl Examined {
             return Self::default();
         }
 
-        let repeated = finished.is_none_or(|run| run.recording.is_none()).then(|| ready.run(seed, true));
+        let repeated =
+            finished.is_none_or(|run| run.recording.is_none()).then(|| ready.run(seed, RunOptions::recording(true)));
         let run = repeated.as_ref().or(finished).expect("it is repeated if it is not given");
         Examined {
             disks: if fails(run) { PowerFailures::of(entry, ready, seed, run) } else { PowerFailures::default() },

@@ -8,9 +8,8 @@ use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_engine::transcript::words::begins_step;
-use splitbrain_scenario::{Expect, Finished, Runnable, broken_bounds};
+use splitbrain_scenario::{Expect, Finished, Prepared, broken_bounds};
 use splitbrain_search::shrink::{Needed, needed_steps};
-use std::sync::atomic::AtomicBool;
 
 /// The steps that explain a failure, each as the index of its first line in the trace.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -37,10 +36,9 @@ impl Explanation {
     /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See [`needed_steps`] for
     /// the other parameters.
     pub fn of(
-        ready: &dyn Runnable,
+        ready: &Prepared,
         (seed, finished): (u64, &Finished),
         budget: u64,
-        interrupted: &AtomicBool,
         progress: &mut dyn FnMut(usize),
     ) -> Option<Self> {
         let (recording, file) = (finished.recording.as_ref()?, &ready.scenario().file);
@@ -51,8 +49,9 @@ impl Explanation {
 
         // The steps of an external program are too slow to play them thousands of times, and their logs seldom repeat.
         let steps = match ready.kind().is_cheap_to_repeat {
-            true => needed_steps(ready, (seed, finished), budget, interrupted, progress)
-                .map(|needed| in_whole_run(recording, &needed)),
+            true => {
+                needed_steps(ready, (seed, finished), budget, progress).map(|needed| in_whole_run(recording, &needed))
+            }
             false => Some(story(recording)).filter(|story| !story.is_empty()).or_else(|| story_of_history(finished)),
         };
         Some(match steps {

@@ -5,7 +5,7 @@ use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Finished, RunOptions, Runnable};
+use splitbrain_scenario::{Finished, Prepared, RunOptions};
 use splitbrain_search::shrink::Reason;
 
 const KEY: &str = "file_system";
@@ -42,7 +42,7 @@ pub enum Lost {
 
 impl PowerFailures {
     /// Examines the recorded run of a seed.
-    pub fn of(entry: &Entry, ready: &dyn Runnable, seed: u64, run: &Finished) -> Self {
+    pub fn of(entry: &Entry, ready: &Prepared, seed: u64, run: &Finished) -> Self {
         let file = &ready.scenario().file;
         let check = |run: &Finished| Reason::of(&run.summary, &file.expect).map(|(reason, _)| reason.check);
         let losses: Vec<Loss> = run.recording.iter().flat_map(|recording| Loss::all(&recording.lines)).collect();
@@ -59,7 +59,7 @@ impl PowerFailures {
 
             let is_same = scenario.file == *file;
             let options = RunOptions { snapshots: true, ..RunOptions::default() };
-            let fails = is_same || check(&entry.load(scenario).ok()?.run_with(seed, options)).as_ref() == Some(&failed);
+            let fails = is_same || check(&entry.load(scenario).ok()?.run(seed, options)).as_ref() == Some(&failed);
             (!interrupt::is_set()).then_some((name, fails))
         };
         let mut fails_on: Vec<_> = FILE_SYSTEMS.into_iter().filter_map(fails_on).collect();

@@ -6,7 +6,7 @@ use crate::explanation::Explanation;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Expect, Finished, RunOptions, Runnable, Scenario, ScenarioFile};
+use splitbrain_scenario::{Expect, Finished, Prepared, RunOptions, Scenario, ScenarioFile};
 use splitbrain_search::shrink::{
     Failure, Form, Load, Part, Reason, Schedule, Stage, first_failure, parts, smallest_form,
 };
@@ -23,7 +23,7 @@ pub struct Shrunk<'e> {
     /// The smallest failure. Its scenario expects it.
     pub failure: Failure,
     /// That scenario, ready to run.
-    pub ready: Box<dyn Runnable>,
+    pub ready: Box<Prepared>,
     /// What sort of run it is.
     pub smallest: Smallest,
 }
@@ -123,7 +123,7 @@ impl<'e> Failing<'e> {
 
         start.file.expect = expecting(&failed.file.expect, &failed).into();
         let is_excerpt = start.shrinks_to_excerpt();
-        let (failure, ready, smallest) = match smallest_form(&load, start, by_steps, interrupt::flag(), progress) {
+        let (failure, ready, smallest) = match smallest_form(&load, start, by_steps, progress) {
             Form::Steps(Schedule { mut failure, all_needed }) => {
                 let ready = finish(&load, &mut failure);
                 let explained = Explained::by_all_steps(&*ready);
@@ -137,7 +137,7 @@ impl<'e> Failing<'e> {
             }
             Form::Timeline(mut failure) => {
                 let ready = finish(&load, &mut failure);
-                let recording = ready.run(failure.seed(), true).recording.unwrap_or_default();
+                let recording = ready.run(failure.seed(), RunOptions::recording(true)).recording.unwrap_or_default();
                 (failure, ready, Smallest::Timeline(Box::new(recording)))
             }
         };
@@ -146,7 +146,7 @@ impl<'e> Failing<'e> {
 }
 
 impl Explained {
-    fn by_all_steps(ready: &dyn Runnable) -> Option<Box<Self>> {
+    fn by_all_steps(ready: &Prepared) -> Option<Box<Self>> {
         // An interrupt ends the runs of programs, so the steps would be those of a run that is cut short.
         if !ready.kind().is_cheap_to_repeat && interrupt::is_set() {
             return None;
@@ -156,7 +156,7 @@ impl Explained {
         Some(Box::new(Explained { seed: 0, finished, explanation }))
     }
 
-    fn by_condensing(ready: &dyn Runnable, reason: &Reason) -> Option<Box<Self>> {
+    fn by_condensing(ready: &Prepared, reason: &Reason) -> Option<Box<Self>> {
         // The steps would be those of a run that is cut short.
         if interrupt::is_set() {
             return None;
@@ -169,12 +169,12 @@ impl Explained {
 }
 
 /// Records a run, with the protocol's words for its steps.
-fn in_words(ready: &dyn Runnable, seed: u64) -> Finished {
-    ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) })
+fn in_words(ready: &Prepared, seed: u64) -> Finished {
+    ready.run(seed, RunOptions { words: true, ..RunOptions::recording(true) })
 }
 
 /// Makes the smallest scenario expect its stall, removes its needless settings, and prepares it.
-fn finish(load: &Load, failure: &mut Failure) -> Box<dyn Runnable> {
+fn finish(load: &Load, failure: &mut Failure) -> Box<Prepared> {
     const IS_VALID: &str = "it has run, and lacks only settings that change nothing";
 
     if failure.reason.is_stall() && failure.file.expect.stalls.is_none() {
@@ -192,7 +192,7 @@ pub fn as_if_read(scenario: &Scenario, file: &ScenarioFile) -> Option<Scenario> 
     Scenario::parse(&text, &scenario.origin, &[]).ok()
 }
 
-fn loaded(entry: &Entry, original: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
+fn loaded(entry: &Entry, original: &Scenario, file: &ScenarioFile) -> Option<Box<Prepared>> {
     entry.load(original.with_file(file.clone()).ok()?).ok()
 }
 
@@ -200,7 +200,7 @@ fn loaded(entry: &Entry, original: &Scenario, file: &ScenarioFile) -> Option<Box
 /// because a planted bug may be to ignore a key.
 fn drop_needless_settings(load: &Load, file: &mut ScenarioFile) {
     let run = |file: &ScenarioFile| {
-        let summary = load(file)?.run(file.seeds_to_run().first, false).summary;
+        let summary = load(file)?.run(file.seeds_to_run().first, RunOptions::default()).summary;
         Some((summary.digest, summary.ending))
     };
     let result = |file: &ScenarioFile| {

@@ -5,9 +5,8 @@ mod tickets;
 use crate::explanation::{BUDGET, Explanation};
 use crate::happened_before::story;
 use crate::smallest::Failing;
-use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, entry};
-use splitbrain_scenario::{Scenario, ScenarioFile};
+use splitbrain_scenario::{RunOptions, Scenario, ScenarioFile};
 use splitbrain_search::hunt::FailureKind;
 use splitbrain_search::shrink::Reason;
 use tickets::{Dispenser, ONE_SENTENCE, PLAIN, REWORDED};
@@ -35,7 +34,7 @@ fn scenario() -> Scenario {
 /// Returns the decisions and the sentence.
 fn analyse(entry: &Entry, seed: u64) -> (Decisions, String) {
     let ready = entry.load(scenario()).unwrap();
-    let finished = ready.run(seed, true);
+    let finished = ready.run(seed, RunOptions::recording(true));
     let shrunk = Failing::of(entry, &scenario(), seed).unwrap().shrink(true, &mut |_| {});
     assert!(shrunk.steps() < shrunk.original.steps, "seed {seed} does not shrink");
     assert_eq!(shrunk.failure.reason, shrunk.original.reason);
@@ -44,14 +43,15 @@ fn analyse(entry: &Entry, seed: u64) -> (Decisions, String) {
         reason: shrunk.original.reason.clone(),
         shrunk: shrunk.file().clone(),
         story: story(finished.recording.as_ref().unwrap()),
-        explanation: Explanation::of(&*ready, (seed, &finished), BUDGET, interrupt::flag(), &mut |_| {}).unwrap(),
+        explanation: Explanation::of(&*ready, (seed, &finished), BUDGET, &mut |_| {}).unwrap(),
     };
     (decisions, shrunk.original.evidence.to_string())
 }
 
 fn failure_kind(entry: &Entry, seed: u64) -> FailureKind {
     let ready = entry.load(scenario()).unwrap();
-    let (reason, evidence) = Reason::of(&ready.run(seed, false).summary, &scenario().file.expect).unwrap();
+    let (reason, evidence) =
+        Reason::of(&ready.run(seed, RunOptions::default()).summary, &scenario().file.expect).unwrap();
     FailureKind { reason, cause: None, sentence: evidence.to_string() }
 }
 

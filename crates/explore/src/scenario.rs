@@ -9,7 +9,7 @@ use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_scenario::{
-    Expect, Expectations, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, ScenarioFile,
+    Expect, Expectations, Prepared, Problem, ProtocolType, Scenario, ScenarioError, ScenarioFile,
 };
 
 const ALL_STATES: &str = "all states";

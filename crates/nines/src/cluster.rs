@@ -221,8 +221,8 @@ impl Cluster {
         let ready =
             self.scenario.with_file(file).and_then(|scenario| self.entry.load(scenario)).map_err(Stop::Invalid)?;
         let file = &ready.scenario().file;
-        let options = RunOptions { counts_losses: true, ..RunOptions::default() };
-        let finished = ready.measure_with(file.seeds_to_run().first, options, None);
+        let options = RunOptions { counts_losses: true, operations: true, ..RunOptions::default() };
+        let finished = ready.run(file.seeds_to_run().first, options);
         if interrupt::is_set() {
             return Err(Stop::Interrupted);
         }

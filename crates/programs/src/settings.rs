@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use splitbrain_core::node::monitor::Obstacle;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Runnable, Scenario, apply_override};
+use splitbrain_scenario::{Prepared, RunOptions, Scenario, apply_override};
 
 /// The overrides that turn a run into a trial.
 const TRIAL: [&str; 4] = ["faults=[]", "plan=null", "run.for=1s", "workload.operations=20"];
@@ -31,7 +31,7 @@ impl Needs {
         loop {
             let mut trial = settings(self);
             trial.overrides.extend(TRIAL.map(str::to_owned));
-            match trial.ready(entries).and_then(|ready| ready.run(0, false).observations.obstacle) {
+            match trial.ready(entries).and_then(|ready| ready.run(0, RunOptions::default()).observations.obstacle) {
                 Some(Obstacle::NeedsLog) if !self.has_log => self.has_log = true,
                 Some(Obstacle::NeedsServices) if !self.has_services => self.has_services = true,
                 _ => return self,
@@ -54,7 +54,7 @@ impl Settings {
         Some(scenario)
     }
 
-    fn ready(&self, entries: &[Entry]) -> Option<Box<dyn Runnable>> {
+    fn ready(&self, entries: &[Entry]) -> Option<Box<Prepared>> {
         let scenario = Scenario::parse(&self.scenario()?.to_string(), self.protocol, &[]).ok()?;
         find(entries, &scenario).ok()?.load(scenario).ok()
     }

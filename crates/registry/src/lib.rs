@@ -17,7 +17,7 @@ use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::swarm::{Choices, Swarm};
 use splitbrain_scenario::{
-    NodeKind, Plan, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers, plans,
+    NodeKind, Plan, Prepared, Problem, ProtocolType, Scenario, ScenarioError, check_catchers, plans,
 };
 use std::hash::Hash;
 use std::panic::RefUnwindSafe;
@@ -188,7 +188,7 @@ impl Entry {
     ///
     /// # Errors
     /// Returns all errors in the scenario.
-    pub fn load(&self, mut scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
+    pub fn load(&self, mut scenario: Scenario) -> Result<Box<Prepared>, ScenarioError> {
         if self.has_name(&scenario.file.protocol) {
             self.name.clone_into(&mut scenario.file.protocol);
         }
@@ -215,11 +215,6 @@ impl Entry {
     /// Returns the kind of its nodes, as far as it is known without a configuration.
     pub fn kind(&self) -> NodeKind {
         self.protocol.kind()
-    }
-
-    /// Returns [`Protocol::IS_EXTERNAL`], for the facade.
-    pub fn is_external(&self) -> bool {
-        self.protocol.is_external
     }
 
     /// Returns whether the exhaustive search supports the protocol.

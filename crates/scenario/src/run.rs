@@ -3,8 +3,9 @@
 pub(crate) mod determinism;
 pub(crate) mod limits;
 pub(crate) mod outdated;
+pub(crate) mod questions;
 pub(crate) mod replay;
-pub(crate) mod runnable;
+pub(crate) mod seeded;
 pub(crate) mod simulation;
 pub(crate) mod single;
 pub(crate) mod trial_start;

@@ -9,13 +9,15 @@ pub mod exercised;
 pub(crate) mod features;
 pub(crate) mod life_cycle;
 
+use crate::judge::observations::RunOptions;
 use crate::judge::outcome::{Divergence, Finished};
 use crate::load::aliases::full_path;
 use crate::load::overlay::{apply_override, apply_value, set_value};
 use crate::load::scenario::Scenario;
+use crate::prepare::prepared::Prepared;
 use crate::protocol::plan::WALK;
 use crate::protocol::scale::Scale;
-use crate::run::runnable::{Runnable, Seeded};
+use crate::run::seeded::Seeded;
 use crate::text::problem::{Problem, ScenarioError};
 use conditions::network;
 use features::Selection;
@@ -27,7 +29,7 @@ use std::hash::Hasher;
 use std::sync::Arc;
 
 /// Prepares a scenario.
-pub type Prepare = dyn Fn(Scenario) -> Result<Box<dyn Runnable>, ScenarioError> + Send + Sync;
+pub type Prepare = dyn Fn(Scenario) -> Result<Box<Prepared>, ScenarioError> + Send + Sync;
 
 /// Searches every order of events in a scenario, with so many requests and within so many states.
 pub type Explorer = dyn Fn(&Scenario, u32, usize) -> Option<Opening> + Send + Sync;
@@ -61,7 +63,7 @@ pub struct Choices {
 pub struct Swarm {
     scenario: Scenario,
     /// The scenario without changes, ready to run. It runs if no variant is valid.
-    plain: Arc<dyn Runnable>,
+    plain: Arc<Prepared>,
     scale: &'static Scale,
     choices: Arc<Choices>,
     prepare: Arc<Prepare>,
@@ -136,19 +138,19 @@ impl Swarm {
     }
 
     /// Draws the scenario for a seed.
-    pub fn draw(&self, seed: u64) -> Box<dyn Runnable> {
+    pub fn draw(&self, seed: u64) -> Box<Prepared> {
         self.draw_again(seed, &[])
     }
 
     /// Draws the scenario for a seed. Its runs draw everything anew from the given times on.
-    pub fn draw_again(&self, seed: u64, redraw: &[Redraw]) -> Box<dyn Runnable> {
+    pub fn draw_again(&self, seed: u64, redraw: &[Redraw]) -> Box<Prepared> {
         let drawn =
             self.draw_with(seed, (!redraw.is_empty()).then(|| format!("run.redraw={}", json!(redraw))).as_slice());
         drawn.unwrap_or_else(|| (self.prepare)(self.scenario.clone()).expect("it was valid before"))
     }
 
     /// Draws the scenario for a seed with further overrides, unless they make it invalid.
-    pub fn draw_with(&self, seed: u64, overrides: &[String]) -> Option<Box<dyn Runnable>> {
+    pub fn draw_with(&self, seed: u64, overrides: &[String]) -> Option<Box<Prepared>> {
         self.attempts(seed).find_map(|draws| self.attempt(&draws, overrides, None))
     }
 
@@ -159,13 +161,13 @@ impl Swarm {
     }
 
     /// Returns the scenario without changes, and with the faults of its plan.
-    pub fn plain(&self) -> &dyn Runnable {
+    pub fn plain(&self) -> &Prepared {
         &*self.plain
     }
 
     /// Prepares that scenario again with other overrides, unless they make it invalid.
     #[doc(hidden)]
-    pub fn plain_with(&self, overrides: &[String]) -> Option<Box<dyn Runnable>> {
+    pub fn plain_with(&self, overrides: &[String]) -> Option<Box<Prepared>> {
         let is_same = overrides == self.scenario.overrides;
         let scenario = if is_same { self.scenario.clone() } else { self.scenario.with_overrides(overrides).ok()? };
         (self.prepare)(scenario).ok()
@@ -182,12 +184,12 @@ impl Swarm {
     }
 
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
-    pub(crate) fn draw_without(&self, seed: u64, further: &[String], feature: &str) -> Option<Box<dyn Runnable>> {
+    pub(crate) fn draw_without(&self, seed: u64, further: &[String], feature: &str) -> Option<Box<Prepared>> {
         let valid = self.attempts(seed).find(|draws| self.attempt(draws, further, None).is_some())?;
         self.attempt(&valid, further, Some(feature))
     }
 
-    fn attempt(&self, draws: &Draws, further: &[String], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
+    fn attempt(&self, draws: &Draws, further: &[String], left_out: Option<&str>) -> Option<Box<Prepared>> {
         let Selection { features, mut changes } = self.select(draws, left_out)?;
         let episodes = self.draws_episodes().then(|| self.episodes(draws, &features));
         if episodes.is_some() {
@@ -297,20 +299,8 @@ impl Swarm {
 }
 
 impl Seeded for Swarm {
-    fn run(&self, seed: u64, record: bool) -> Finished {
-        self.draw(seed).run(seed, record)
-    }
-
-    fn run_twice(&self, seed: u64, record: bool) -> Finished {
-        self.draw(seed).run_twice(seed, record)
-    }
-
-    fn lint(&self, seed: u64) -> Finished {
-        self.draw(seed).lint(seed)
-    }
-
-    fn run_checking_determinism(&self, seed: u64, record: bool) -> Finished {
-        self.draw(seed).run_checking_determinism(seed, record)
+    fn run(&self, seed: u64, options: RunOptions) -> Finished {
+        self.draw(seed).run(seed, options)
     }
 
     fn allows_idle_faults(&self) -> bool {

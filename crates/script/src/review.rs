@@ -10,8 +10,9 @@ use serde_json::json;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::actor::{Review, Site, Usage, Use, Watcher};
 use splitbrain_core::spec::names::nearest;
+use splitbrain_results::Journal;
 use splitbrain_scenario::{Scenario, SeedRange};
-use splitbrain_search::hunt::{self, EXPLORE, Method, candidates};
+use splitbrain_search::hunt::{EXPLORE, Hunt, Search, Stop, candidates};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError};
@@ -161,11 +162,17 @@ impl Program {
         let mut candidates = candidates(&entry, entry.swarm(scenario).ok()?).ok()?;
         candidates.retain(|candidate| candidate.plan != EXPLORE);
 
-        let (seeds, is_done) = (SeedRange { first: 0, last: seeds - 1 }, AtomicBool::new(false));
-        let hunt = hunt::hunt(&candidates, seeds, Method::default(), &is_done, |hunt| {
-            is_done.fetch_or(is_enough(&hunt.usage), Ordering::Relaxed);
-        });
-        is_enough(&hunt.usage);
+        let is_done = AtomicBool::new(false);
+        let stop = Stop { at_first_failure: false, known: &[], is_late: &|| is_done.load(Ordering::Relaxed) };
+        let search = Search { candidates: &candidates, servers: None, earlier: None, aim: None, stop };
+        let mut pass_on = |hunt: &Hunt| {
+            // The number of runs that were under way at the end depends on the threads, so they must not count.
+            if !is_done.load(Ordering::Relaxed) && is_enough(&hunt.usage) {
+                is_done.store(true, Ordering::Relaxed);
+            }
+        };
+        let hunt = search.run_plans(SeedRange { first: 0, last: seeds - 1 }, &mut Journal::none(), &mut pass_on);
+        pass_on(&hunt);
         Some(())
     }
 }

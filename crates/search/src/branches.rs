@@ -10,7 +10,9 @@ use serde_json::json;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Expect, Finished, Problem, Runnable, Scenario, ScenarioError, SeedRange, Verdict, json_of};
+use splitbrain_scenario::{
+    Expect, Finished, Prepared, Problem, RunOptions, Scenario, ScenarioError, SeedRange, Verdict, json_of,
+};
 use trunk::{Change, Link, Trunk, keeps_past};
 use words::{Described, parse};
 
@@ -41,7 +43,7 @@ pub struct Branch {
 #[doc(hidden)]
 pub struct Recorded {
     branch: u32,
-    pub ready: Box<dyn Runnable>,
+    pub ready: Box<Prepared>,
     pub finished: Finished,
 }
 
@@ -228,7 +230,7 @@ impl Branches {
         if self.recorded.last().is_none_or(|last| last.branch != branch) {
             self.tidy_up();
             let ready = self.load(branch)?;
-            let finished = ready.run(self.trunk.seed, true);
+            let finished = ready.run(self.trunk.seed, RunOptions::recording(true));
 
             self.branches.get_mut(&branch).expect("it was just loaded").outcome = Some(Outcome::of(&finished));
             self.recorded.push(Recorded { branch, ready, finished });
@@ -246,7 +248,7 @@ impl Branches {
         self.branches.get(&branch).ok_or_else(|| format!("branch {branch} does not exist, or has been removed"))
     }
 
-    fn load(&self, branch: u32) -> Result<Box<dyn Runnable>, String> {
+    fn load(&self, branch: u32) -> Result<Box<Prepared>, String> {
         self.trunk.load(&self.get(branch)?.changes)
     }
 

@@ -10,7 +10,8 @@ use crate::shrink::{Failure, Load, Reason};
 use rayon::prelude::*;
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::overrides::Redraw;
-use std::sync::atomic::{AtomicBool, Ordering};
+use splitbrain_engine::run::interrupt;
+use splitbrain_scenario::RunOptions;
 
 /// A step, and how many of the futures after it fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,16 +40,15 @@ pub fn branch(
     failure: &Failure,
     steps: &[(u64, Nanos)],
     futures: u64,
-    interrupted: &AtomicBool,
     mut progress: impl FnMut(usize),
 ) -> Vec<Branching> {
     let mut tried: Vec<(usize, Branching)> = Vec::new();
     let mut attempt = |place: usize, tried: &mut Vec<(usize, Branching)>| {
         let (step, time) = steps[place];
         let fails = |seed: &u64| still_fails(load, failure, Redraw { from: time + Nanos(1), seed: *seed });
-        let wanted = (0..futures).into_par_iter().take_any_while(|_| !interrupted.load(Ordering::Relaxed));
+        let wanted = (0..futures).into_par_iter().take_any_while(|_| !interrupt::is_set());
         let failing = wanted.filter(fails).count() as u64;
-        if interrupted.load(Ordering::Relaxed) {
+        if interrupt::is_set() {
             return false;
         }
         let at = tried.partition_point(|(other, _)| *other < place);
@@ -87,6 +87,6 @@ fn still_fails(load: &Load, failure: &Failure, redraw: Redraw) -> bool {
     file.run.redraw.push(redraw);
     // After the last fault there is nothing left to draw anew.
     let Some(ready) = load(&file) else { return true };
-    let summary = ready.run(failure.seed(), false).summary;
+    let summary = ready.run(failure.seed(), RunOptions::default()).summary;
     Reason::of(&summary, &file.expect).is_some_and(|(reason, _)| reason == failure.reason)
 }

@@ -12,9 +12,9 @@ use splitbrain_core::node::{BugCount, Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_engine::run::interrupt;
 use splitbrain_engine::run::schedule::timer_name;
-use splitbrain_scenario::{Runnable, ScenarioFile};
-use std::sync::atomic::{AtomicBool, Ordering};
+use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 
 /// A kind of step: what begins it, and what the node does.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -111,21 +111,15 @@ pub fn crash_points(recording: &Recording, end: Nanos, down: Nanos) -> Vec<Crash
 
 /// Runs the scenario once for each crash. The results are in the order of the crashes. An interrupt ends the search
 /// early.
-pub fn crash_at_each(
-    load: &Load,
-    file: &ScenarioFile,
-    seed: u64,
-    points: &[CrashPoint],
-    interrupted: &AtomicBool,
-) -> Vec<Crashed> {
+pub fn crash_at_each(load: &Load, file: &ScenarioFile, seed: u64, points: &[CrashPoint]) -> Vec<Crashed> {
     let run = |point: &CrashPoint| {
         let mut file = file.clone();
         file.add_fault(&point.fault).expect("this is a fault");
-        let ready: Option<Box<dyn Runnable>> = load(&file).filter(|_| !interrupted.load(Ordering::Relaxed));
-        let summary = ready?.run(seed, false).summary;
+        let ready: Option<Box<Prepared>> = load(&file).filter(|_| !interrupt::is_set());
+        let summary = ready?.run(seed, RunOptions::default()).summary;
         let undecided = matches!(summary.ending, Ending::Undecided(_));
         Some(Crashed { failure: Reason::of(&summary, &file.expect), undecided, bugs: summary.bugs })
     };
     let results: Vec<Option<Crashed>> = points.par_iter().map(run).collect();
-    results.into_iter().map_while(|crashed| crashed).take_while(|_| !interrupted.load(Ordering::Relaxed)).collect()
+    results.into_iter().map_while(|crashed| crashed).take_while(|_| !interrupt::is_set()).collect()
 }

@@ -1,7 +1,8 @@
 //! Runs one seed after another until one shows the expected violation or a failure.
 
+use crate::seeds::one_by_one;
+use splitbrain_engine::run::interrupt;
 use splitbrain_scenario::{Expect, Finished, SeedRange, Verdict, VerdictKind};
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Runs `seeds` in order until one shows a failure, or the violation that the scenario expects. If none does, returns
 /// the last run that is not vacuous, or the last run if all are vacuous. Calls `begins` with each seed before its run.
@@ -13,15 +14,16 @@ pub fn first(
     expect: &Expect,
     seeds: SeedRange,
     run: impl Fn(u64) -> Finished,
-    interrupted: &AtomicBool,
     mut begins: impl FnMut(u64),
 ) -> Result<(u64, Finished), u64> {
     let several = seeds.count() > 1;
     let mut last: Option<(u64, Finished)> = None;
-    for seed in seeds.all() {
+    let announced = |seed| {
         begins(seed);
-        let finished = run(seed);
-        if several && interrupted.load(Ordering::Relaxed) {
+        run(seed)
+    };
+    for (seed, finished) in one_by_one(seeds.all(), announced) {
+        if several && interrupt::is_set() {
             return Err(seed);
         }
         if is_looked_for(&finished.verdict, expect) {

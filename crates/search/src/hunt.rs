@@ -16,10 +16,9 @@ use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::exercised::Exercised;
-use splitbrain_scenario::{Runnable, SeedRange};
+use splitbrain_scenario::{Prepared, SeedRange};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use strategy::Strategy;
 
 mod candidates;
@@ -73,13 +72,13 @@ pub struct Tally {
 
 /// A kind of failure.
 #[derive(Clone)]
-pub struct Found<'r> {
+pub struct Found {
     /// The seed from which the scenario was drawn.
     pub seed: u64,
     /// The number of seeds that had run by then, including this one.
     pub after: u64,
     /// The scenario that was drawn for this seed.
-    pub drawn: Arc<dyn Runnable + 'r>,
+    pub drawn: Arc<Prepared>,
     /// The reason of the failure.
     pub reason: Reason,
     /// What tells it from other failures with that reason, in a hunt for servers.
@@ -90,7 +89,7 @@ pub struct Found<'r> {
     pub by_plan: Vec<u64>,
 }
 
-impl Found<'_> {
+impl Found {
     /// Returns its reason and its cause.
     pub fn kind(&self) -> FailureKind {
         FailureKind { reason: self.reason.clone(), cause: self.cause.clone(), sentence: self.evidence.clone() }
@@ -99,26 +98,26 @@ impl Found<'_> {
 
 /// A run that has ended without a result.
 #[derive(Clone)]
-pub struct Undecided<'r> {
+pub struct Undecided {
     /// The seed from which the scenario was drawn.
     pub seed: u64,
     /// The scenario that was drawn for this seed.
-    pub drawn: Arc<dyn Runnable + 'r>,
+    pub drawn: Arc<Prepared>,
     /// The limit that the run has reached.
     pub why: String,
 }
 
 /// The state or the result of a hunt.
 #[derive(Clone, Default)]
-pub struct Hunt<'r> {
+pub struct Hunt {
     /// For each plan, what its seeds have shown.
     pub tallies: Vec<Tally>,
     /// The number of seeds that have run.
     pub count: u64,
     /// The different failures, in the order in which they were found.
-    pub found: Vec<Found<'r>>,
+    pub found: Vec<Found>,
     /// The first run that has ended without a result.
-    pub undecided: Option<Undecided<'r>>,
+    pub undecided: Option<Undecided>,
     /// The planted bugs, each with the number of seeds in which it took effect.
     pub bugs: Vec<(String, u64)>,
     /// The assertions that must be true in some run.
@@ -169,7 +168,7 @@ pub struct Hunt<'r> {
     pub review: Review,
 }
 
-impl Hunt<'_> {
+impl Hunt {
     /// Returns the reasons why a hunt without a failure shows nothing.
     pub fn missing(&self) -> Vec<String> {
         self.review.vacuous().cloned().chain(self.sometimes.missed()).collect()
@@ -203,14 +202,8 @@ pub struct PlaceCount {
 }
 
 /// Runs `seeds`. Calls `progress` after each round. An interrupt ends the hunt early.
-pub fn hunt(
-    candidates: &[Candidate],
-    seeds: SeedRange,
-    method: Method,
-    interrupted: &AtomicBool,
-    mut progress: impl FnMut(&Hunt<'static>),
-) -> Hunt<'static> {
-    let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
+pub fn hunt(candidates: &[Candidate], seeds: SeedRange, method: Method, mut progress: impl FnMut(&Hunt)) -> Hunt {
+    let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false };
     Search { candidates, servers: None, earlier: None, aim: None, stop }.run_plans(
         seeds,
         &mut Journal::none(),
@@ -218,7 +211,7 @@ pub fn hunt(
     )
 }
 
-impl Hunt<'static> {
+impl Hunt {
     fn new(plans: usize) -> Self {
         Hunt { tallies: vec![Tally::default(); plans], reached: vec![0; SITUATIONS], ..Hunt::default() }
     }

@@ -9,6 +9,7 @@ pub mod measured;
 pub mod outcomes;
 mod repeat;
 pub mod replay;
+pub mod seeds;
 pub mod shrink;
 pub mod sweep;
 

@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
-use splitbrain_scenario::{Runnable, ScenarioFile};
+use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 use std::ops::Range;
 
 /// A control ends early with so many failures. More would hardly shorten the later searches.
@@ -151,7 +151,7 @@ pub struct Found {
 #[derive(Clone, Copy)]
 pub struct Stored<'a> {
     /// Its scenario.
-    pub ready: &'a dyn Runnable,
+    pub ready: &'a Prepared,
     /// Its seed.
     pub seed: u64,
     /// The check that has failed, or `stalled`.
@@ -259,7 +259,7 @@ impl Stored<'_> {
         let size = each * rayon::current_num_threads() as u64;
         let batch = move |first: u64| {
             let seeds = (first..all.end.min(first.saturating_add(size))).map(|step| self.seed.wrapping_add(step + 1));
-            let run = |seed: &u64| self.judge(*seed, &self.ready.run(*seed, false).summary);
+            let run = |seed: &u64| self.judge(*seed, &self.ready.run(*seed, RunOptions::default()).summary);
             Vec::from_iter(seeds).par_iter().map(run).collect::<Vec<_>>()
         };
         // An interrupt may have cut the runs short.

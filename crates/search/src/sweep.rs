@@ -2,15 +2,16 @@
 
 use crate::measured::Measured;
 use crate::outcomes::Outcome;
-pub use crate::repeat::{REPEAT_EVERY, Repeat, Repeated};
+pub use crate::repeat::Repeated;
+use crate::seeds::{self, CHUNK};
 use serde::Serialize;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_results::{Journal, Shard};
-use splitbrain_scenario::{Expect, SeedRange, Seeded, VerdictKind};
+use splitbrain_scenario::{Expect, Repeat, SeedRange, Seeded, VerdictKind};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
 use total::Total;
 
 mod seed;
@@ -126,8 +127,6 @@ pub struct SweepReport {
 
 /// The maximum number of seeds that are listed for a failure.
 const SEEDS_NAMED: usize = 5;
-/// The number of seeds that are run at a time. It limits the memory of a long sweep.
-const CHUNK: usize = 256;
 
 /// The state of a sweep after a chunk of seeds.
 #[derive(Clone, Debug)]
@@ -140,7 +139,7 @@ pub struct Progress {
     pub failed: u64,
 }
 
-/// The parameters of [`sweep_with`].
+/// The parameters of [`sweep`].
 pub struct Work<'w> {
     /// The scenario or the swarm.
     pub ready: &'w dyn Seeded,
@@ -148,54 +147,62 @@ pub struct Work<'w> {
     pub expect: &'w Expect,
     /// The seeds to run.
     pub seeds: SeedRange,
-    /// Which seeds run twice.
-    pub repeat: Repeat,
+    /// Whether all seeds run twice, instead of [a few](Repeat::of_seed).
+    pub repeats_all: bool,
     /// The number of worker threads.
     pub jobs: usize,
     /// Whether runs take so long that the sweep asks after each seed whether it goes on.
     pub is_slow: bool,
 }
 
-/// Runs `seeds` on `jobs` workers, and those that `repeat` selects twice. Calls `goes_on` after each chunk, and stops
-/// if it returns `false`. Ends early if `interrupted` is set.
+/// Runs the seeds on `jobs` workers. Calls `goes_on` after each chunk, and stops if it returns `false`. An interrupt
+/// ends the sweep early.
 ///
 /// # Errors
 /// Returns an error if the workers cannot be started.
-pub fn sweep_with(
-    &Work { ready, expect, seeds, repeat, jobs, is_slow }: &Work,
+pub fn sweep(
+    &Work { ready, expect, seeds, repeats_all, jobs, is_slow }: &Work,
     journal: &mut Journal,
-    interrupted: &AtomicBool,
     goes_on: &mut dyn FnMut(Progress, &Journal) -> bool,
 ) -> Result<SweepReport, String> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| error.to_string())?;
     let mut total = Total::new(expect, ready.allows_idle_faults());
-    total.twice.all = repeat == Repeat::All;
+    total.twice.all = repeats_all;
+
+    let own = journal.own(seeds);
+    let mut remaining = journal.own(seeds).peekable();
+    let journal = RefCell::new(journal);
+    let run = |seed| seed::run(ready, seed, if repeats_all { Repeat::Always } else { Repeat::of_seed(seed) });
+    let run_chunk = |chunk: &[u64]| {
+        let journal = &mut **journal.borrow_mut();
+        pool.install(|| journal.results(chunk, &run))
+    };
 
     // A chunk of a shard ends where a chunk of the whole sweep does, so a shard never stops before the whole sweep
-    // would.
-    let mut own = journal.own(seeds).peekable();
-    'chunks: while own.peek().is_some() && !interrupted.load(Ordering::Relaxed) {
-        let chunk: Vec<u64> = own.by_ref().take(if is_slow { pool.current_num_threads() } else { CHUNK }).collect();
-        let run = |seed| seed::run(ready, seed, repeat.has(seed), interrupted);
-        let results = pool.install(|| journal.results(&chunk, &run));
+    // would. A slow sweep can stop after each seed, so that its end does not depend on the number of threads.
+    let at_once = if is_slow { pool.current_num_threads() } else { CHUNK };
+    let between_stops = if is_slow { 1 } else { CHUNK };
+    let mut latest = Vec::new();
+    for (seed, record) in seeds::results(own, at_once, run_chunk) {
+        latest.push(total.add(seed, record, expect));
+        remaining.next();
+        let has_more = remaining.peek().is_some();
+        if latest.len() < between_stops && has_more {
+            continue;
+        }
 
-        // The size of a slow chunk depends on the number of threads, and the end of the sweep must not.
-        let mut results = results.into_iter();
-        for part in chunk.chunks(if is_slow { 1 } else { CHUNK }) {
-            let latest: Vec<Measured> =
-                part.iter().zip(&mut results).map(|(seed, record)| total.add(*seed, record, expect)).collect();
-            if latest.len() < part.len() || journal.trouble().is_some() {
-                break 'chunks;
-            }
-
-            let failed = total.groups.values().map(|group| group.count).sum();
-            if !goes_on(Progress { latest, count: total.count, failed }, journal) {
-                total.stopped = part.last() != chunk.last() || own.peek().is_some();
-                break 'chunks;
-            }
+        let journal = journal.borrow();
+        if journal.trouble().is_some() {
+            break;
+        }
+        let failed = total.groups.values().map(|group| group.count).sum();
+        if !goes_on(Progress { latest: std::mem::take(&mut latest), count: total.count, failed }, &journal) {
+            total.stopped = has_more;
+            break;
         }
     }
 
+    let journal = journal.into_inner();
     let is_whole = journal.shard() == Shard::WHOLE && journal.trouble().is_none();
     if let (Some(difference), Some(seed), true) = (&mut total.twice.difference, total.twice.named.first(), is_whole) {
         let seed = seed.parse().map_err(|_| format!("{seed} is not a seed"))?;

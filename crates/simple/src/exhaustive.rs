@@ -10,6 +10,7 @@ use crate::{Actor, Cluster, Failure, FailureKind, Passed};
 use splitbrain_core::interned::intern;
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_scenario::RunOptions;
 use splitbrain_search::explore::{
     self, Clients, Ended, Findings, Messages, Options, Report, Search, Violation, explore_with,
 };
@@ -181,7 +182,9 @@ fn replayed(subject: &Subject, violation: &Violation, cycle: Option<usize>) -> B
         subject.entry.load(scenario.with_file(file)?)
     });
     match ready {
-        Ok(ready) => show(&Shown { ready: &*ready, finished: ready.run(0, true), cycle }, &mut failure),
+        Ok(ready) => {
+            show(&Shown { ready: &*ready, finished: ready.run(0, RunOptions::recording(true)), cycle }, &mut failure)
+        }
         Err(error) => {
             failure.steps.clone_from(&violation.schedule);
             failure.page_error = Some(format!("the steps cannot be played: {}", invalid(&error).evidence.join("; ")));

@@ -7,15 +7,11 @@ use crate::{Failure, FailureKind};
 use splitbrain_core::node::actor::FALSE_WITH;
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::{Finished, Runnable, ScenarioFile, VerdictKind};
+use splitbrain_scenario::{Finished, Prepared, RunOptions, ScenarioFile, VerdictKind};
 use splitbrain_search::shrink::{Form, Schedule, first_failure, smallest_form};
-use std::sync::atomic::AtomicBool;
-
-/// A test has no handler for signals.
-pub(crate) static NEVER_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
 /// Describes a run from `seed` that has failed, and shrinks it if it is a violation or a stall.
-pub(crate) fn explain(subject: &Subject, ready: &dyn Runnable, seed: u64, mut failure: Box<Failure>) -> Box<Failure> {
+pub(crate) fn explain(subject: &Subject, ready: &Prepared, seed: u64, mut failure: Box<Failure>) -> Box<Failure> {
     // A loop in which no time passes has countless steps, and its evidence already names them.
     let is_loop = failure.check.as_deref() == Some("time-advances");
     if is_loop || !matches!(failure.kind, FailureKind::Violated | FailureKind::Stalled) {
@@ -24,12 +20,12 @@ pub(crate) fn explain(subject: &Subject, ready: &dyn Runnable, seed: u64, mut fa
 
     let original = ready.scenario();
     let load = |file: &ScenarioFile| subject.entry.load(original.with_file(file.clone()).ok()?).ok();
-    let shrink = |start| smallest_form(&load, start, true, &NEVER_INTERRUPTED, &mut |_| {});
+    let shrink = |start| smallest_form(&load, start, true, &mut |_| {});
     if let Some(form) = first_failure(&load, &original.file, seed).map(shrink)
         && let Form::Steps(Schedule { failure: smallest, .. }) | Form::Scenario(smallest) = form
         && let Some(small) = load(&smallest.file)
     {
-        let finished = small.run(smallest.seed(), true);
+        let finished = small.run(smallest.seed(), RunOptions::recording(true));
         let described = describe(&subject.setup, &finished);
         // With clients, a smaller run can stall for another reason.
         if described.check == failure.check {
@@ -38,7 +34,7 @@ pub(crate) fn explain(subject: &Subject, ready: &dyn Runnable, seed: u64, mut fa
             return failure;
         }
     }
-    show(&Shown { ready, finished: ready.run(seed, true), cycle: None }, &mut failure);
+    show(&Shown { ready, finished: ready.run(seed, RunOptions::recording(true)), cycle: None }, &mut failure);
     failure
 }
 

@@ -1,48 +1,54 @@
 //! Sweeps and hunts. Each reports the lowest seed that fails.
 
-use crate::explain::{NEVER_INTERRUPTED, describe, explain};
+use crate::explain::{describe, explain};
 use crate::outcome::SEED_VARIABLE;
 use crate::properties::{is_raised, raise};
 use crate::setup::{Subject, invalid};
 use crate::{Failure, FailureKind, Passed};
-use rayon::prelude::*;
 use splitbrain_core::interned::intern;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_results::Journal;
 use splitbrain_scenario::exercised::Struck;
 use splitbrain_scenario::swarm::{Choices, Swarm};
-use splitbrain_scenario::{Runnable, ScenarioError, SeedRange, VerdictKind};
+use splitbrain_scenario::{Prepared, Repeat, RunOptions, ScenarioError, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{Candidate, Search, Stop, candidates};
+use splitbrain_search::seeds::until_failure;
 use splitbrain_search::shrink::Reason;
-use splitbrain_search::sweep::Repeat;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::atomic::AtomicBool;
 
 pub(crate) fn sweep(subject: &Subject) -> Result<Passed, Box<Failure>> {
-    let (ready, seeds, chosen) = (subject.checked()?, seeds_of(subject)?, chosen_seed()?);
+    let ready = subject.checked()?;
+    let seeds = seeds_of(subject)?;
+    let chosen = chosen_seed()?;
 
-    let tally = Tally::default();
     let run = |seed: u64| {
-        let finished = if Repeat::Some.has(seed) { ready.run_twice(seed, false) } else { ready.run(seed, false) };
-        tally.add(&finished.summary);
+        let finished = ready.run(seed, RunOptions { repeat: Repeat::of_seed(seed), ..RunOptions::default() });
         // One run may lack a fault or an event. Only the whole test can be vacuous.
-        let has_failed = !matches!(finished.verdict.kind, VerdictKind::Pass | VerdictKind::Vacuous);
-        has_failed.then(|| (seed, describe(&subject.setup, &finished)))
+        match finished.verdict.kind {
+            VerdictKind::Pass | VerdictKind::Vacuous => Ok(finished.summary),
+            _ => Err(describe(&subject.setup, &finished)),
+        }
     };
-    let failed = chosen.map_or_else(|| (seeds.first..=seeds.last).into_par_iter().find_map_first(run), run);
 
-    if let Some((seed, mut failure)) = failed {
-        failure.seed = Some(seed);
-        return Err(explain(subject, &*ready, seed, failure));
+    let mut tally = Tally::default();
+    let seeds = chosen.map_or(seeds, |seed| SeedRange { first: seed, last: seed });
+    for (seed, result) in until_failure(seeds.all(), run) {
+        match result {
+            Ok(summary) => tally.add(&summary),
+            Err(mut failure) => {
+                failure.seed = Some(seed);
+                return Err(explain(subject, &ready, seed, failure));
+            }
+        }
     }
+
     // A single seed is not expected to show everything.
     if chosen.is_none() {
-        let has_idle_faults = is_raised(&tally.has_faults) && !is_raised(&tally.has_effective_fault);
-        let sometimes = tally.sometimes.lock().unwrap_or_else(PoisonError::into_inner);
-        require_substance(subject, is_raised(&tally.has_served), has_idle_faults, &sometimes)?;
+        let has_idle_faults = tally.has_faults && !tally.has_effective_fault;
+        require_substance(subject, tally.has_served, has_idle_faults, &tally.sometimes)?;
     }
-    Ok(Passed { seeds: tally.seeds.into_inner(), steps: tally.steps.into_inner(), ..Passed::default() })
+    Ok(Passed { seeds: tally.seeds, steps: tally.steps, ..Passed::default() })
 }
 
 pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
@@ -53,7 +59,7 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
     // A run without a result fails the test too, and the next ones would be as slow.
     let is_undecided = AtomicBool::new(false);
     let is_late = &|| is_raised(&is_undecided);
-    let stop = Stop { at_first_failure: true, known: &[], is_late, interrupted: &NEVER_INTERRUPTED };
+    let stop = Stop { at_first_failure: true, known: &[], is_late };
     let search = Search { candidates, servers: None, earlier: None, aim: None, stop };
     let hunt = match chosen {
         Some(seed) => search.repeat(seeds.first, seed),
@@ -62,7 +68,7 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
     };
 
     // A walk has many runs, each with a seed of its own.
-    let report = |drawn: &dyn Runnable, seed: u64, after: u64, mut failure: Box<Failure>| {
+    let report = |drawn: &Prepared, seed: u64, after: u64, mut failure: Box<Failure>| {
         failure.seed = Some(chosen.unwrap_or(seeds.first + (after - 1)));
         Err(explain(subject, drawn, seed, failure))
     };
@@ -72,7 +78,10 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
     if let Some(found) = hunt.found.first() {
         let failure = match found.reason == Reason::nondeterminism() {
             true => Failure::because(FailureKind::Nondeterministic, &found.evidence),
-            false => describe(&subject.setup, &found.drawn.run_twice(found.seed, false)),
+            false => describe(
+                &subject.setup,
+                &found.drawn.run(found.seed, RunOptions { repeat: Repeat::Always, ..RunOptions::default() }),
+            ),
         };
         return report(&*found.drawn, found.seed, found.after, failure);
     }
@@ -133,28 +142,22 @@ fn require_substance(
 /// The totals of a sweep.
 #[derive(Default)]
 struct Tally {
-    seeds: AtomicU64,
-    steps: AtomicU64,
-    has_faults: AtomicBool,
-    has_effective_fault: AtomicBool,
+    seeds: u64,
+    steps: u64,
+    has_faults: bool,
+    has_effective_fault: bool,
     /// Whether a client has completed an operation before the faults ended.
-    has_served: AtomicBool,
-    sometimes: Mutex<Sometimes>,
+    has_served: bool,
+    sometimes: Sometimes,
 }
 
 impl Tally {
-    fn add(&self, summary: &Summary) {
-        self.seeds.fetch_add(1, Ordering::Relaxed);
-        self.steps.fetch_add(summary.steps, Ordering::Relaxed);
-        self.sometimes.lock().unwrap_or_else(PoisonError::into_inner).merge(&summary.sometimes);
-        if !summary.faults.is_empty() {
-            raise(&self.has_faults);
-        }
-        if summary.faults.iter().any(|fault| fault.effective > 0) {
-            raise(&self.has_effective_fault);
-        }
-        if summary.clients.proving.is_some_and(|done| done > 0) {
-            raise(&self.has_served);
-        }
+    fn add(&mut self, summary: &Summary) {
+        self.seeds += 1;
+        self.steps += summary.steps;
+        self.sometimes.merge(&summary.sometimes);
+        self.has_faults |= !summary.faults.is_empty();
+        self.has_effective_fault |= summary.faults.iter().any(|fault| fault.effective > 0);
+        self.has_served |= summary.clients.proving.is_some_and(|done| done > 0);
     }
 }

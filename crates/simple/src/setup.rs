@@ -12,7 +12,7 @@ use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::LinkChange;
 use splitbrain_engine::faults::declared::Kind::Degrade;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Runnable, Scenario, ScenarioError};
+use splitbrain_scenario::{Prepared, Scenario, ScenarioError};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -171,14 +171,14 @@ pub(crate) struct Subject {
 
 impl Subject {
     /// Checks all options, and prepares the scenario of a sweep.
-    pub fn checked(&self) -> Result<Box<dyn Runnable>, Box<Failure>> {
+    pub fn checked(&self) -> Result<Box<Prepared>, Box<Failure>> {
         self.setup.check().map_err(|why| Failure::because(FailureKind::Invalid, why))?;
         let plan = self.setup.plan.as_deref().unwrap_or("default");
         self.setup.scenario(Some(plan)).and_then(|scenario| self.load(scenario)).map_err(|error| invalid(&error))
     }
 
     /// Prepares a scenario that may have a plan.
-    pub fn load(&self, scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
+    pub fn load(&self, scenario: Scenario) -> Result<Box<Prepared>, ScenarioError> {
         let own_faults = scenario.file.faults.len();
         let ready = self.entry.load(scenario)?;
 

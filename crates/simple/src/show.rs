@@ -2,14 +2,14 @@
 
 use crate::Failure;
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_scenario::{Finished, Prepared};
 
 /// The maximum number of lines about steps. The page has all of them.
 const LINES_MAX: usize = 200;
 
 /// A recorded run that shows a failure.
 pub(crate) struct Shown<'s> {
-    pub ready: &'s dyn Runnable,
+    pub ready: &'s Prepared,
     pub finished: Finished,
     /// The number of lines at the end of the schedule that can repeat forever, if the search has found a stall.
     pub cycle: Option<usize>,

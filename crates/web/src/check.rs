@@ -10,7 +10,6 @@ use splitbrain_report::text::hunt::{text, verdict};
 use splitbrain_report::text::smallest;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{Candidate, Hunt, Method, candidates, hunt};
-use std::sync::atomic::AtomicBool;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Those of the command.
@@ -39,7 +38,7 @@ pub fn check(text: &str, origin: &str, failures: &str) -> Result<String, String>
     on_status(&format!("{gone}Searching"));
     let method = Method { first: true };
     let progress = |hunt: &Hunt| on_progress(hunt.count as f64, SEEDS.count() as f64);
-    let hunt = hunt(&candidates, SEEDS, method, &AtomicBool::new(false), progress);
+    let hunt = hunt(&candidates, SEEDS, method, progress);
     let Some(found) = hunt.found.first() else { return Ok(no_failure(entry, &scenario, &candidates, &hunt, gone)) };
 
     let shrunk = Shrunk::of_hunt(entry, &candidates, found, &mut |stage| on_status(&smallest::progress(stage)));

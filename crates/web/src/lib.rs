@@ -13,8 +13,7 @@ use splitbrain_report::page::{Session, for_site};
 use splitbrain_report::text::experiment::Results;
 use splitbrain_report::text::problems;
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
-use splitbrain_scenario::{Problem, Scenario, ScenarioError, Seed, Strict, json_of};
-use std::sync::atomic::AtomicBool;
+use splitbrain_scenario::{Problem, RunOptions, Scenario, ScenarioError, Seed, Strict, json_of};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// A page with more would no longer respond to its user.
@@ -107,7 +106,7 @@ fn seed_of(text: &str) -> Result<u64, String> {
 pub fn digest(text: &str, origin: &str, seed: &str) -> Result<String, String> {
     let scenario = read(text, origin)?;
     let ready = find(&entries(), &scenario).and_then(|entry| entry.load(scenario)).map_err(in_words)?;
-    Ok(ready.run(seed_of(seed)?, false).summary.digest)
+    Ok(ready.run(seed_of(seed)?, RunOptions::default()).summary.digest)
 }
 
 /// A scenario with its branches.
@@ -177,7 +176,7 @@ pub fn chart(scenario: &str, origin: &str, keys: &str) -> Result<String, String>
     let without_lines = |error| in_words(ScenarioError { origin: "the chart".to_owned(), text: None, ..error });
     let experiment = experiment.map_err(without_lines)?;
     let progress = |done, all| on_progress(done as f64, all as f64);
-    let measured = match measure(&experiment, &mut Checkpoint::disabled(), 1, &AtomicBool::new(false), progress) {
+    let measured = match measure(&experiment, &mut Checkpoint::disabled(), 1, progress) {
         Ok(measured) => measured,
         Err(Unmeasured::Wrong(why) | Unmeasured::Undecided(why) | Unmeasured::Failed(why)) => return Err(why),
         Err(Unmeasured::Interrupted(..)) => unreachable!("nothing sets the flag"),

@@ -7,7 +7,6 @@ use splitbrain_experiment::{
     Control, Expectation, Experiment, ExperimentFile, Law, Measured, Sample, Statistic, caveats, controls,
 };
 use splitbrain_scenario::Strict;
-use std::sync::atomic::AtomicBool;
 
 fn made_up(samples: Vec<Vec<Sample>>) -> Measured {
     let points = samples.len();
@@ -15,7 +14,7 @@ fn made_up(samples: Vec<Vec<Sample>>) -> Measured {
 }
 
 /// Returns the asynchronous series of `replication-lag`, with the partition in only some of the seeds.
-fn seldom_lost(law: Law, holds: Expectation) -> Experiment<'static> {
+fn seldom_lost(law: Law, holds: Expectation) -> Experiment {
     experiment("replication-lag", "0..12", |file| {
         file.scenario["faults"][0]["partition"]["seeds"] = json!(0.3);
         file.statistic = Some(Statistic::Median);
@@ -108,7 +107,7 @@ fn a_control_must_change_the_result() {
     let one = experiment("failover-time", "0..12", |file| {
         file.controls = vec![control(json!({ "faults": [] })), control(json!({ "workload.keys": 5 }))];
     });
-    let found = controls(&one, &measured(&one), 2, &AtomicBool::new(false)).unwrap();
+    let found = controls(&one, &measured(&one), 2).unwrap();
     assert_eq!(found.iter().map(|finding| finding.changed).collect::<Vec<_>>(), [true, false], "{found:?}");
     assert_eq!(found[1].evidence, "no clear difference for primary-backup, chain replication");
 }

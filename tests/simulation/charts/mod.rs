@@ -17,16 +17,15 @@ use splitbrain_experiment::{
 };
 use splitbrain_report::chart::{Files, Style, of_results, of_run};
 use splitbrain_report::text::experiment::Results;
-use splitbrain_scenario::Strict;
+use splitbrain_scenario::{RunOptions, Strict};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::AtomicBool;
 
 fn path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("scenarios/charts/{name}.json"))
 }
 
 /// Loads an experiment with these seeds and applies `change`.
-fn experiment(name: &str, seeds: &str, change: impl FnOnce(&mut ExperimentFile)) -> Experiment<'static> {
+fn experiment(name: &str, seeds: &str, change: impl FnOnce(&mut ExperimentFile)) -> Experiment {
     let mut strict: Strict<ExperimentFile> = Strict::read(&path(name)).unwrap_or_else(|error| panic!("{error}"));
     // Tests change series and laws, to which these two refer.
     strict.file.controls.clear();
@@ -37,7 +36,7 @@ fn experiment(name: &str, seeds: &str, change: impl FnOnce(&mut ExperimentFile))
 }
 
 fn measured(experiment: &Experiment) -> Measured {
-    measure(experiment, &mut Checkpoint::disabled(), 2, &AtomicBool::new(false), |_, _| ()).expect("it is measured")
+    measure(experiment, &mut Checkpoint::disabled(), 2, |_, _| ()).expect("it is measured")
 }
 
 fn findings(experiment: &Experiment) -> Vec<Finding> {
@@ -101,8 +100,13 @@ fn a_chart_is_the_same_bytes_twice() {
 #[test]
 fn a_timeline_shows_what_is_at_fault_and_who_leads() {
     let one = experiment("leader-crash-timeline", "42..43", |_| ());
-    let files =
-        of_run(&one, &one.points[0].ready.measure(42, true, None), &Results::default(), Style::default()).unwrap();
+    let files = of_run(
+        &one,
+        &one.points[0].ready.run(42, RunOptions { operations: true, ..RunOptions::recording(true) }),
+        &Results::default(),
+        Style::default(),
+    )
+    .unwrap();
     let rows = |kind: &str| files.csv.lines().filter(|line| line.starts_with(kind)).count();
     assert_eq!((rows("interval"), rows("fault"), rows("elected")), (100, 2, 3), "{}", files.csv);
     assert!(files.svg.contains("elected") && files.svg.contains("simulated time"));
@@ -217,7 +221,7 @@ fn an_interrupted_experiment_goes_on_where_it_was() {
     kept.keep(&one, &one.points[1], &odd[..1]).unwrap();
     std::fs::write(&file, std::fs::read_to_string(&file).unwrap() + "[\"cut off in the mid").unwrap();
     let mut kept = Checkpoint::in_file(&file, this).unwrap();
-    let found = measure(&one, &mut kept, 1, &AtomicBool::new(false), |_, _| ()).unwrap();
+    let found = measure(&one, &mut kept, 1, |_, _| ()).unwrap();
     assert_eq!(found.samples[0], odd);
     assert_eq!(found.samples[1..], measured(&one).samples[1..]);
     // Lines written after the incomplete one are readable.
@@ -254,17 +258,10 @@ fn of_several_failing_seeds_the_lowest_is_told() {
     let strict = Strict::<ExperimentFile>::parse(text, "it.json").unwrap();
     let one = Experiment::of(&built_in(), strict, None).unwrap_or_else(|error| panic!("{error}"));
     for _ in 0..5 {
-        let found = measure(&one, &mut Checkpoint::disabled(), 4, &AtomicBool::new(false), |_, _| ());
+        let found = measure(&one, &mut Checkpoint::disabled(), 4, |_, _| ());
         let Err(Unmeasured::Wrong(why)) = found else { panic!("{found:?}") };
         assert!(why.contains("seed 0: durable-before-send is violated"), "{why}");
     }
-}
-
-#[test]
-fn an_interrupt_ends_a_measurement() {
-    let one = experiment("tolerated-crashes", "0..2", |_| ());
-    let found = measure(&one, &mut Checkpoint::disabled(), 1, &AtomicBool::new(true), |_, _| ());
-    assert_eq!(found, Err(Unmeasured::Interrupted(0, one.points.len())));
 }
 
 /// Every error has a position in the file.

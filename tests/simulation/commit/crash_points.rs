@@ -10,6 +10,7 @@ use splitbrain::node::Nanos;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::RunOptions;
 
 /// How long the coordinator is down.
 const DOWN: Nanos = Nanos::from_secs(2);
@@ -47,7 +48,7 @@ fn crash_points(protocol: &str, nodes: u32, sites: u32, coordinator: &str, sends
         );
         let scenario = Scenario::parse(&text, "crash-points", &[]).unwrap_or_else(|error| panic!("{error}"));
         let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap_or_else(|e| panic!("{e}"));
-        let summary = ready.run(1, false).summary;
+        let summary = ready.run(1, RunOptions::default()).summary;
         assert_eq!(summary.ending, Ending::Completed, "{protocol}, after {kind} {number}");
         assert_eq!(summary.faults[0].effective, 1, "{protocol} never comes to {kind} {number}");
         let longest = summary.doubts.and_then(|doubts| doubts.longest());
@@ -152,7 +153,7 @@ fn a_crash_after_any_effect_of_any_node_is_survived() {
                 );
                 let scenario = Scenario::parse(&text, "effects", &[]).unwrap();
                 let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
-                let summary = ready.run(*number, false).summary;
+                let summary = ready.run(*number, RunOptions::default()).summary;
                 assert_eq!(summary.ending, Ending::Completed, "{protocol}: {node} after effect {number}");
                 summary.faults[0].effective > 0
             });
@@ -178,7 +179,7 @@ fn without_cooperation_more_points_block() {
     let longest = |cooperative| {
         let scenario = Scenario::parse(&text(cooperative), "cooperation", &[]).unwrap();
         let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
-        ready.run(1, false).summary.doubts.and_then(|doubts| doubts.longest()).unwrap()
+        ready.run(1, RunOptions::default()).summary.doubts.and_then(|doubts| doubts.longest()).unwrap()
     };
     assert!(longest(true) < Nanos::from_millis(200) && longest(false) > Nanos::from_millis(1900));
 }
@@ -197,7 +198,7 @@ fn nothing_aborts_without_a_cause() {
         let scenario = Scenario::parse(&text, "calm", &[]).unwrap();
         let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
         for seed in 0..3 {
-            let summary = ready.run(seed, false).summary;
+            let summary = ready.run(seed, RunOptions::default()).summary;
             let seen = |name: &str| summary.reached.iter().find(|(fact, _)| *fact == name).unwrap().1;
             assert_eq!(summary.ending, Ending::Completed);
             assert!(summary.clients.done >= 200, "{}", summary.clients.done);

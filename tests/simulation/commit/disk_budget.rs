@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
+use splitbrain_scenario::RunOptions;
 
 /// Makes the disks of all nodes lie, one after the other. Returns the numbers of the nodes that the budget permits.
 fn lying_disks(protocol: &str, nodes: u32, config: &Value, budget: Option<u32>) -> Vec<u32> {
@@ -26,7 +27,7 @@ fn beyond_budget(protocol: &str, nodes: u32, config: &Value, budget: Option<u32>
     let scenario = Scenario::parse(&text.to_string(), "budget", &[]).unwrap_or_else(|error| panic!("{error}"));
     let ready = find(&built_in(), &scenario).unwrap().load(scenario).unwrap_or_else(|error| panic!("{error}"));
 
-    let summary = ready.run(1, false).summary;
+    let summary = ready.run(1, RunOptions::default()).summary;
     let skipped: u64 = summary.faults.iter().map(|fault| fault.withheld).sum();
     let counted = summary.counted.iter().find(|(name, _)| name.starts_with("disks damaged beyond"));
     let damaged = counted.map_or(0, |(_, count)| *count);

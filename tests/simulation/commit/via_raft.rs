@@ -5,11 +5,12 @@ use splitbrain::node::Nanos;
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::Scenario;
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_scenario::RunOptions;
 
 fn run(text: &str, seed: u64) -> Summary {
     let scenario = Scenario::parse(text, "via-raft", &[]).unwrap_or_else(|error| panic!("{error}"));
     let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap_or_else(|e| panic!("{e}"));
-    ready.run(seed, false).summary
+    ready.run(seed, RunOptions::default()).summary
 }
 
 fn seen(summary: &Summary, name: &str) -> u64 {

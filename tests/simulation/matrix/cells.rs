@@ -7,7 +7,7 @@ use splitbrain::registry::{Entry, find};
 use splitbrain::scenario::{Scenario, VerdictKind};
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::{Prepared, RunOptions};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -58,7 +58,7 @@ pub struct Cell {
     pub nodes: u32,
     /// The scenario in JSON.
     pub text: String,
-    ready: Box<dyn Runnable>,
+    ready: Box<Prepared>,
 }
 
 /// The results of all runs of a cell.
@@ -86,7 +86,7 @@ impl Cell {
     /// Runs the scenario with each seed, and adds the results to `outcome`.
     pub fn run(&self, seeds: Range<u64>, outcome: &mut Outcome) {
         for seed in seeds {
-            let finished = self.ready.run(seed, false);
+            let finished = self.ready.run(seed, RunOptions::default());
             outcome.runs += 1;
             outcome.done += finished.summary.clients.done;
             if outcome.runs <= ENOUGH {

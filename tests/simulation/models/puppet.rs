@@ -213,7 +213,7 @@ fn shown(what: &TraceEvent) -> Option<String> {
         TraceEvent::Replied { outcome, .. } => format!("answered {outcome}"),
         TraceEvent::Fact { fact, .. } => format!("fact {fact}"),
         TraceEvent::Violated { invariant, evidence } => format!("{invariant}: {evidence}"),
-        TraceEvent::BitRot { .. } | TraceEvent::ReadBack => return None,
+        TraceEvent::BitRot { .. } | TraceEvent::Ordered { .. } | TraceEvent::ReadBack => return None,
         TraceEvent::DiskEmptied => "disk emptied".to_owned(),
         TraceEvent::Configured { change } => format!("configured {change}"),
         TraceEvent::RecordCorrupted { record } => format!("record {record} rotted"),

@@ -8,8 +8,8 @@ use splitbrain::registry::{built_in, entry};
 use splitbrain::scenario::{SeedRange, Simulation, VerdictKind};
 use splitbrain::spec::echo::{Echo, EchoFact};
 use splitbrain_results::Journal;
-use splitbrain_search::sweep::{Repeat, Work, sweep};
-use std::sync::atomic::AtomicBool;
+use splitbrain_scenario::RunOptions;
+use splitbrain_search::sweep::{Work, sweep};
 
 const SEEDS: SeedRange = SeedRange { first: 0, last: 2 };
 
@@ -45,7 +45,7 @@ fn a_bug_whose_code_is_never_reached_is_vacuous() {
             ),
         );
         let ready = ready(&text).unwrap_or_else(|error| panic!("{protocol}: {error}"));
-        let finished = ready.run(1, false);
+        let finished = ready.run(1, RunOptions::default());
         let bugs = &finished.summary.bugs;
         assert!(bugs.len() == 1 && bugs[0].bug == bug, "{bugs:?}");
         if nodes == 1 {
@@ -55,7 +55,7 @@ fn a_bug_whose_code_is_never_reached_is_vacuous() {
         assert_eq!(finished.verdict.kind, VerdictKind::Vacuous, "{protocol} {bug}: {:?}", finished.verdict.reasons);
         assert!(finished.verdict.reasons.iter().any(|why| why.contains(bug)), "{:?}", finished.verdict.reasons);
         let expect = &ready.scenario().file.expect;
-        let work = Work { ready: &*ready, expect, seeds: SEEDS, repeat: Repeat::Some, jobs: 1, is_slow: false };
+        let work = Work { ready: &*ready, expect, seeds: SEEDS, repeats_all: false, jobs: 1, is_slow: false };
         let report = sweep(&work, &mut Journal::none(), &mut |_, _| true).unwrap();
         assert_eq!((report.verdict, report.bugs[0].acted, report.bugs[0].seeds), (VerdictKind::Vacuous, 0, 0));
     }
@@ -72,7 +72,7 @@ fn a_bug_that_is_found_has_acted() {
             continue;
         }
         let acted = (0..200).any(|seed| {
-            let bugs = ready.run(seed, false).summary.bugs;
+            let bugs = ready.run(seed, RunOptions::default()).summary.bugs;
             assert_eq!(bugs.len(), planted, "{}", scenario.id);
             bugs.iter().all(|bug| bug.acted > 0)
         });
@@ -88,11 +88,11 @@ fn a_bug_of_a_part_is_counted_with_its_host() {
         ready(&cluster("replicated-commit", 3, &format!(r#"{config}, "run": {{ "for": "2s" }}"#)))
     };
     // Sites do not support snapshots here, and reads go through the log.
-    let finished = groups("read-index-before-own-commit").unwrap().run(1, false);
+    let finished = groups("read-index-before-own-commit").unwrap().run(1, RunOptions::default());
     let bugs = &finished.summary.bugs;
     assert!(bugs.len() == 1 && bugs[0].bug == "raft.read-index-before-own-commit" && bugs[0].acted == 0, "{bugs:?}");
     assert_eq!(finished.verdict.kind, VerdictKind::Vacuous, "{:?}", finished.verdict.reasons);
-    let finished = groups("append-not-synced").unwrap().run(1, false);
+    let finished = groups("append-not-synced").unwrap().run(1, RunOptions::default());
     assert!(finished.summary.bugs[0].acted > 0, "{:?}", finished.summary.bugs);
     let unknown = groups("append-not-sincked").err().expect("nobody has such a bug");
     assert_eq!(unknown.problems[0].key, "config.raft.bugs[0]", "{unknown}");
@@ -111,7 +111,7 @@ fn an_expectation_that_is_not_met_names_the_idle_bug() {
         r#""config": { "bugs": ["read-index-before-own-commit"] }, "run": { "for": "1s" },
            "expect": { "violates": "linearizable" }"#,
     );
-    let verdict = ready(&text).unwrap().run(1, false).verdict;
+    let verdict = ready(&text).unwrap().run(1, RunOptions::default()).verdict;
     assert_eq!(verdict.kind, VerdictKind::Unmet);
     assert!(verdict.reasons.iter().any(|why| why.contains("never took effect")), "{:?}", verdict.reasons);
 }

@@ -3,7 +3,7 @@
 use crate::silent::{cluster, ready};
 use splitbrain::registry::built_in;
 use splitbrain::scenario::VerdictKind;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::{Prepared, RunOptions};
 
 const ALL: [(&str, u32); 9] = [
     ("echo", 3),
@@ -18,8 +18,8 @@ const ALL: [(&str, u32); 9] = [
 ];
 
 /// Returns the verdict on a run and its reasons.
-fn ended(ready: &dyn Runnable, seed: u64) -> (VerdictKind, String) {
-    let verdict = ready.run(seed, false).verdict;
+fn ended(ready: &Prepared, seed: u64) -> (VerdictKind, String) {
+    let verdict = ready.run(seed, RunOptions::default()).verdict;
     (verdict.kind, verdict.reasons.join("; "))
 }
 
@@ -91,7 +91,7 @@ fn a_fault_that_changes_nothing_is_vacuous() {
     // A seed that excludes the fault is not vacuous.
     let rare = r#"{ "crash": { "at": "1s", "target": "n3", "for": "1s", "seeds": 0.5 } }"#;
     let ready = ready(&cluster("raft", 3, &format!(r#""run": {{ "for": "3s" }}, "faults": [ {rare} ]"#))).unwrap();
-    assert!((0..10).all(|seed| ready.run(seed, false).verdict.kind == VerdictKind::Pass));
+    assert!((0..10).all(|seed| ready.run(seed, RunOptions::default()).verdict.kind == VerdictKind::Pass));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use crate::silent::{cluster, ready};
 use splitbrain::scenario::VerdictKind;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::RunOptions;
 
 /// Returns faults that crash these nodes for good.
 fn gone(nodes: &[u32]) -> String {
@@ -15,7 +16,7 @@ const SHORT: &str = r#""workload": { "clients": 3, "operations": 200 }, "run": {
 fn assert_all_stall(text: &str) {
     let ready = ready(text).unwrap();
     for seed in 0..20 {
-        let finished = ready.run(seed, false);
+        let finished = ready.run(seed, RunOptions::default());
         assert_eq!(
             finished.verdict.kind,
             VerdictKind::Stalled,
@@ -77,7 +78,7 @@ fn a_quorum_that_is_left_serves() {
         let text = cluster(protocol, nodes, &format!(r#""config": {config}, {}, {SHORT}"#, gone(&lost)));
         let ready = ready(&text).unwrap();
         for seed in 0..10 {
-            let verdict = ready.run(seed, false).verdict;
+            let verdict = ready.run(seed, RunOptions::default()).verdict;
             assert_eq!(verdict.kind, VerdictKind::Pass, "{protocol} seed {seed}: {:?}", verdict.reasons);
         }
     }
@@ -92,7 +93,7 @@ fn a_drawn_core_meets_the_quorums() {
         let text = cluster("paxos", 5, &format!(r#""config": {config}, {churn}, {SHORT}"#));
         let ready = ready(&text).unwrap();
         for seed in 0..30 {
-            let finished = ready.run(seed, false);
+            let finished = ready.run(seed, RunOptions::default());
             let healed = 5 - finished.summary.outside.len();
             assert!(healed >= needed, "seed {seed}: {healed} of {needed}");
             assert_eq!(finished.summary.ending, Ending::Completed, "seed {seed}: {:?}", finished.verdict.reasons);
@@ -152,7 +153,7 @@ fn reads_that_need_nobody_are_no_progress() {
     let text = cluster("paxos", 3, &format!(r#"{half}, {load}, "run": {{ "for": "6s", "survivors": "all" }}"#));
     let ready = ready(&text).unwrap();
     for seed in 0..10 {
-        let (gap, from) = ready.run(seed, false).summary.clients.longest_gap;
+        let (gap, from) = ready.run(seed, RunOptions::default()).summary.clients.longest_gap;
         // A proposal for a decided decree is answered immediately, and may count once more.
         assert!(gap.0 >= 1_800_000_000, "seed {seed}: {gap} from {from}");
     }
@@ -165,7 +166,7 @@ fn what_blocks_is_in_force_to_its_end() {
     let begun = |faults: &str| {
         let run = r#""run": { "for": "8s" }, "expect": { "blocks": { "while": "down" } }"#;
         let ready = ready(&cluster("echo", 3, &format!(r#""faults": [ {faults} ], {load}, {run}"#))).unwrap();
-        let finished = ready.run(1, false);
+        let finished = ready.run(1, RunOptions::default());
         assert_eq!(finished.verdict.kind, VerdictKind::Pass, "{:?}", finished.verdict.reasons);
         finished.summary.blocked.unwrap().begun
     };

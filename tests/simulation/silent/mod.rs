@@ -8,10 +8,10 @@ mod sweeps;
 
 use splitbrain::registry::{built_in, find};
 use splitbrain::scenario::{Scenario, ScenarioError};
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 
 /// Prepares a scenario for a built-in protocol.
-fn ready(text: &str) -> Result<Box<dyn Runnable>, ScenarioError> {
+fn ready(text: &str) -> Result<Box<Prepared>, ScenarioError> {
     let scenario = Scenario::parse(text, "silent", &[])?;
     find(&built_in(), &scenario)?.load(scenario.clone())
 }

@@ -3,15 +3,14 @@
 use crate::silent::{cluster, ready};
 use splitbrain::scenario::{SeedRange, VerdictKind};
 use splitbrain_results::Journal;
-use splitbrain_scenario::{Divergence, Expect, Finished, Runnable, Seeded};
+use splitbrain_scenario::{Divergence, Expect, Finished, Prepared, RunOptions, Seeded};
 use splitbrain_search::outcomes::Shown;
-use splitbrain_search::sweep::{Repeat, SweepReport, Work, sweep};
-use std::sync::atomic::AtomicBool;
+use splitbrain_search::sweep::{SweepReport, Work, sweep};
 
 /// A scenario with a bug that exists only with some seeds.
 struct FailsAt {
-    good: Box<dyn Runnable>,
-    bad: Box<dyn Runnable>,
+    good: Box<Prepared>,
+    bad: Box<Prepared>,
     seeds: Vec<u64>,
 }
 
@@ -48,13 +47,13 @@ fn swept(fails: &FailsAt, seeds: std::ops::Range<u64>, jobs: usize) -> SweepRepo
     sweep_of(fails, &Expect::default(), seeds, jobs)
 }
 
-fn swept_scenario(ready: &dyn Runnable, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
+fn swept_scenario(ready: &Prepared, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
     sweep_of(ready, &ready.scenario().file.expect, seeds, jobs)
 }
 
 fn sweep_of(ready: &dyn Seeded, expect: &Expect, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
     let seeds = SeedRange { first: seeds.start, last: seeds.end - 1 };
-    let work = Work { ready, expect, seeds, repeat: Repeat::Some, jobs, is_slow: false };
+    let work = Work { ready, expect, seeds, repeats_all: false, jobs, is_slow: false };
     sweep(&work, &mut Journal::none(), &mut |_, _| true).unwrap()
 }
 
@@ -98,7 +97,7 @@ fn a_sweep_that_expects_a_violation_says_what_its_seeds_showed() {
     assert_eq!(report.outcomes.iter().map(|outcome| outcome.count).sum::<u64>(), 200);
     assert!(report.outcomes.iter().any(|outcome| outcome.shown == Shown::AsExpected), "{:?}", report.outcomes);
     for outcome in &report.outcomes {
-        let finished = ready.run(outcome.seed.parse().unwrap(), false);
+        let finished = ready.run(outcome.seed.parse().unwrap(), RunOptions::default());
         assert_eq!(Shown::of(&finished.verdict, &finished.summary), outcome.shown);
         assert_eq!(finished.summary.steps, outcome.steps);
     }
@@ -113,7 +112,7 @@ fn a_fact_that_every_run_begins_with_is_vacuous() {
             cluster(protocol, 3, &format!(r#""run": {{ "for": "1s" }}, "expect": {{ "reaches": ["{reaches}"] }}"#))
         };
         let ready = ready(&text("Configured x3")).unwrap();
-        let verdict = ready.run(1, false).verdict;
+        let verdict = ready.run(1, RunOptions::default()).verdict;
         assert_eq!(verdict.kind, VerdictKind::Vacuous, "{protocol}: {:?}", verdict.reasons);
         assert!(verdict.reasons[0].contains("is always reached when the nodes start"), "{:?}", verdict.reasons);
         assert_eq!(swept_scenario(ready.as_ref(), 0..3, 1).verdict, VerdictKind::Vacuous, "{protocol}");
@@ -121,7 +120,8 @@ fn a_fact_that_every_run_begins_with_is_vacuous() {
     // The fourth start is a restart.
     let crash = r#""faults": [ { "crash": { "at": "500ms", "target": "n1", "for": "100ms" } } ]"#;
     let reaches = r#""run": { "for": "1s" }, "expect": { "reaches": ["Configured x4"] }"#;
-    let verdict = ready(&cluster("paxos", 3, &format!("{crash}, {reaches}"))).unwrap().run(1, false).verdict;
+    let verdict =
+        ready(&cluster("paxos", 3, &format!("{crash}, {reaches}"))).unwrap().run(1, RunOptions::default()).verdict;
     assert_eq!(verdict.kind, VerdictKind::Pass, "{:?}", verdict.reasons);
 }
 
@@ -162,7 +162,8 @@ fn a_fact_in_few_seeds_is_counted() {
     );
     let ready = ready(&text).unwrap();
     let report = swept_scenario(ready.as_ref(), 0..60, 2);
-    let alone = (0..60).filter(|seed| ready.run(*seed, false).verdict.kind == VerdictKind::Pass).count() as u64;
+    let alone =
+        (0..60).filter(|seed| ready.run(*seed, RunOptions::default()).verdict.kind == VerdictKind::Pass).count() as u64;
     assert_eq!((report.verdict, report.passed), (VerdictKind::Pass, 60));
     assert_eq!((report.reached["Elected x2"], report.vacuous), (alone, 60 - alone));
     assert!(alone > 0 && alone < 60, "{alone}");

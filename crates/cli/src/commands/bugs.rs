@@ -133,7 +133,7 @@ fn measure(catalog: &Catalog, entry: &Entry, bug: &PlantedBug, args: &BugsArgs) 
         let mut seeds = Vec::new();
         for start in 0..args.starts {
             let range = SeedRange { first: start * APART, last: start * APART + args.most - 1 };
-            let hunted = hunt(&candidates, range, Method { first: true }, interrupt::flag(), |_| {});
+            let hunted = hunt(&candidates, range, Method { first: true }, |_| {});
             seeds.push(hunted.found.first().map(|found| found.after));
             let Some(found) = hunted.found.first() else { continue };
             if !row.found_by.contains(&found.reason.check) {

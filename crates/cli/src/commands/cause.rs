@@ -17,7 +17,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_explain::explanation::{BUDGET, Explanation};
 use splitbrain_report::text::run::command;
 use splitbrain_report::text::{likelihood as text, schedule, trace};
-use splitbrain_scenario::{Scenario, ScenarioFile};
+use splitbrain_scenario::{RunOptions, Scenario, ScenarioFile};
 use splitbrain_search::cause::{Branching, branch};
 use splitbrain_search::shrink::{Reason, first_failure};
 
@@ -41,11 +41,11 @@ pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8
     let load = |file: &ScenarioFile| load(entry, &scenario, file);
     let nothing = || format!("{}: seed {seed} does not fail, so there is no cause to find", scenario.origin);
     let failure = first_failure(&load, &scenario.file, seed).ok_or_else(|| Failure::Bad(nothing()))?;
-    let recording = ready.run(seed, true).recording.unwrap_or_default();
+    let recording = ready.run(seed, RunOptions::recording(true)).recording.unwrap_or_default();
     let steps = branching_points(&recording, scenario.file.run.length);
     let mut progress = Progress::new(quiet);
     let tried = |count| progress.say(&format!("{}: {count} steps tried", scenario.id));
-    let branchings = pool.install(|| branch(&load, &failure, &steps, args.futures, interrupt::flag(), tried));
+    let branchings = pool.install(|| branch(&load, &failure, &steps, args.futures, tried));
     progress.clear();
     drop(listening);
 
@@ -82,12 +82,11 @@ pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8
 /// A schedule has only one future. Its cause is the steps without which the failure disappears.
 fn of_schedule(Opened { scenario, ready, .. }: &Opened, as_json: bool) -> Result<u8, Failure> {
     let _listening = listen();
-    let finished = ready.run(0, true);
+    let finished = ready.run(0, RunOptions::recording(true));
     let nothing =
         || Failure::Bad(format!("{}: the schedule does not fail, so there is no cause to find", scenario.origin));
     let (reason, evidence) = Reason::of(&finished.summary, &scenario.file.expect).ok_or_else(nothing)?;
-    let explanation =
-        Explanation::of(&**ready, (0, &finished), BUDGET, interrupt::flag(), &mut |_| {}).ok_or_else(nothing)?;
+    let explanation = Explanation::of(&**ready, (0, &finished), BUDGET, &mut |_| {}).ok_or_else(nothing)?;
     let steps = explanation.lines(finished.recording.as_ref().expect("the run was recorded"));
 
     let conclusion = "a schedule leaves nothing to chance; these steps lead to its failure";

@@ -11,7 +11,6 @@ use crate::shared::workers::threads;
 use crate::shared::write::{Destination, write_files};
 use input::{Input, inputs};
 use outputs::Outputs;
-use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
     ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Target, Unmeasured, controls,
     drawn, failed_run, measure, timeline,
@@ -253,14 +252,14 @@ fn measure_here(
 ) -> Result<(Vec<ControlFinding>, Measured), Unmeasured> {
     let mut progress = Progress::new(quiet);
     let shown = |done, all| progress.count(&experiment.id, done, all, "runs");
-    let measured = measure(experiment, kept, jobs, interrupt::flag(), shown);
+    let measured = measure(experiment, kept, jobs, shown);
     if measured.as_ref().is_err_and(|error| error.of_run().is_some()) {
         *failed = failed_run(experiment, kept);
     }
 
     let measured = measured?;
     progress.say(&format!("{}: controls", experiment.id));
-    Ok((controls(experiment, &measured, jobs, interrupt::flag())?, measured))
+    Ok((controls(experiment, &measured, jobs)?, measured))
 }
 
 fn one(

@@ -17,7 +17,7 @@ use splitbrain_experiment::{Checkpoint, Claim, Evidence, Finding, Unmeasured, fi
 use splitbrain_report::text::claims::{Tested, of_run, rows, totals};
 use splitbrain_report::text::experiment::of_law;
 use splitbrain_report::text::run::command;
-use splitbrain_scenario::VerdictKind;
+use splitbrain_scenario::{RunOptions, VerdictKind};
 use splitbrain_search::first::first;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -102,8 +102,8 @@ fn test(
     Ok(match evidence {
         Evidence::Scenario(path) => {
             let Opened { scenario, ready, .. } = open(catalog, &ScenarioArgs::unchanged(path))?;
-            let (file, run) = (&scenario.file, |seed| ready.run(seed, false));
-            match first(&file.expect, file.seeds_to_run(), run, interrupt::flag(), |_| {}) {
+            let (file, run) = (&scenario.file, |seed| ready.run(seed, RunOptions::default()));
+            match first(&file.expect, file.seeds_to_run(), run, |_| {}) {
                 Ok((seed, run)) => Tested {
                     side,
                     confirmed: run.verdict.kind == VerdictKind::Pass,
@@ -117,7 +117,7 @@ fn test(
             let experiment = read::experiment(catalog, file, *seeds).map_err(Failure::Scenario)?;
             let command = chart::command(&experiment, *seeds);
             let found = known.entry(command.clone()).or_insert_with(|| {
-                let measured = measure(&experiment, &mut Checkpoint::disabled(), jobs, interrupt::flag(), |_, _| {})?;
+                let measured = measure(&experiment, &mut Checkpoint::disabled(), jobs, |_, _| {})?;
                 Ok(findings(&experiment, &measured))
             });
             match found {

@@ -60,7 +60,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
 
     let mut known = Known::read(args, scenario);
     let (kinds, is_late) = (known.kinds(), &deadline(time));
-    let stop = Stop { at_first_failure: !args.all, known: &kinds, is_late, interrupted: interrupt::flag() };
+    let stop = Stop { at_first_failure: !args.all, known: &kinds, is_late };
     let search = Search { candidates: &candidates, servers, earlier, aim: None, stop };
 
     let is_shard = session.is_shard();

@@ -17,7 +17,7 @@ use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::files::failure::FailureFile;
 use splitbrain_report::text::table::{count, number};
-use splitbrain_scenario::{RunOptions, Runnable};
+use splitbrain_scenario::{Prepared, RunOptions};
 use std::collections::BTreeSet;
 use std::path::Component::ParentDir;
 use std::path::{Path, PathBuf};
@@ -38,7 +38,7 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
     let summary = claim_folder(&folder)?;
 
     // Only the end of a run shows its violation, if that is in the history.
-    let whole = matches!(args.at, None | Some(Stop::Violation)).then(|| ready.run(seed, false).summary);
+    let whole = matches!(args.at, None | Some(Stop::Violation)).then(|| ready.run(seed, RunOptions::default()).summary);
     let (moment, guilty) = moment(args.at, whole.as_ref())?;
     let nodes = nodes(args, &*ready, guilty)?;
 
@@ -54,7 +54,7 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
     });
     let options =
         RunOptions { inspection: Some(inspection.clone()), inputs: inspection.copies_code, ..RunOptions::default() };
-    let stopped = ready.run_with(seed, options);
+    let stopped = ready.run(seed, options);
     if interrupt::is_set() {
         return Ok(EXIT_CODE);
     }
@@ -145,7 +145,7 @@ fn moment(at: Option<Stop>, whole: Option<&Summary>) -> Result<(Breakpoint, Opti
     }
 }
 
-fn nodes(args: &InspectArgs, ready: &dyn Runnable, guilty: Option<NodeId>) -> Result<Vec<NodeId>, Failure> {
+fn nodes(args: &InspectArgs, ready: &Prepared, guilty: Option<NodeId>) -> Result<Vec<NodeId>, Failure> {
     let count = ready.scenario().file.nodes - ready.harness().helpers;
     if let Some(unknown) = args.node.iter().find(|node| node.index() >= count as usize) {
         return Err(Failure::Bad(format!("--node: {unknown} runs no program, expected n1 to n{count}")));

@@ -13,7 +13,8 @@ use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{command_on, text_with};
-use splitbrain_scenario::VerdictKind;
+use splitbrain_scenario::{RunOptions, VerdictKind};
+use splitbrain_search::seeds::one_by_one;
 
 /// The check that reports mistakes in the code of a node.
 const ACCUSED: &str = "no-panic";
@@ -34,9 +35,12 @@ pub(crate) fn run(catalog: &Catalog, args: &LintArgs, quiet: bool) -> Result<u8,
     let seeded = opened.seeded();
     let (mut steps, mut count) = (0, 0_u64);
     let mut progress = Progress::new(quiet);
-    for seed in args.seeds.all() {
-        progress.count(&scenario.id, count, args.seeds.count().try_into().unwrap_or(u64::MAX), "seeds");
-        let finished = seeded.lint(seed);
+    let all = args.seeds.count().try_into().unwrap_or(u64::MAX);
+    progress.count(&scenario.id, 0, all, "seeds");
+
+    // Hidden state is often global, so runs on several threads would disturb each other.
+    let run = |seed| seeded.run(seed, RunOptions { twins: true, ..RunOptions::default() });
+    for (seed, finished) in one_by_one(args.seeds.all(), run) {
         if interrupt::is_set() {
             return Ok(EXIT_CODE);
         }
@@ -52,6 +56,7 @@ pub(crate) fn run(catalog: &Catalog, args: &LintArgs, quiet: bool) -> Result<u8,
         }
         steps += finished.summary.last_step();
         count += 1;
+        progress.count(&scenario.id, count, all, "seeds");
     }
     progress.clear();
     drop(listening);

@@ -19,7 +19,7 @@ use splitbrain_engine::observe::summary::Summary;
 use splitbrain_experiment::{ChartKind, Metric, Question};
 use splitbrain_registry::{Entry, Source, scenario_schema};
 use splitbrain_report::text::run::{permission, program, quoted_path};
-use splitbrain_scenario::{Scenario, apply_override};
+use splitbrain_scenario::{RunOptions, Scenario, apply_override};
 use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, sources: &[&Source], args: &NewArgs) -> Result<u8, Failure> {
@@ -189,7 +189,7 @@ fn scenario(entry: &Entry) -> String {
     };
     let loaded = Scenario::parse(&reaching(&facts), entry.name, &[]).and_then(|scenario| entry.load(scenario));
     let Ok(ready) = loaded else { return text(entry, "") };
-    let runs: Vec<Summary> = (0..SEEDS).map(|seed| ready.run(seed, false).summary).collect();
+    let runs: Vec<Summary> = (0..SEEDS).map(|seed| ready.run(seed, RunOptions::default()).summary).collect();
     let achieved = |place: &usize| runs.iter().all(|run| run.watched[*place] > 0 && !run.reached_at_start[*place]);
     match (0..facts.len()).rev().find(achieved) {
         Some(place) => reaching(&facts[place..=place]),

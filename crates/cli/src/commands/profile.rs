@@ -9,7 +9,6 @@ use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{Destination, Format, Kind, claim, write_files};
 use splitbrain_core::spec::sheet::Sheet;
-use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::Unmeasured;
 use splitbrain_experiment::profile::{Gauge, Profile, Stress, Subject};
 use splitbrain_registry::find;
@@ -35,7 +34,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     let _listening = listen();
     let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
     let mut progress = Progress::new(quiet);
-    let measured = profile.measure(jobs, interrupt::flag(), &mut |done, all| {
+    let measured = profile.measure(jobs, &mut |done, all| {
         progress.count("", done, all, "runs");
     });
     progress.clear();

@@ -30,7 +30,7 @@ use splitbrain_registry::Entry;
 use splitbrain_report::files::json;
 use splitbrain_report::text::account::Account;
 use splitbrain_report::text::{compare, places, run as text, trace};
-use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
+use splitbrain_scenario::{Finished, Prepared, Repeat, RunOptions, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
 use std::borrow::Cow;
 
@@ -56,7 +56,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let tells_story = !several && opened.swarm.is_none();
     let run = |seed| run_seed(&opened, args, seed, tells_story);
     let listening = listen();
-    let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
+    let found = first(&scenario.file.expect, seeds, run, begins);
     progress.clear();
 
     // Use standard error, because standard output may contain only JSON.
@@ -74,7 +74,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let continued = if is_whole { count_losses(&*ready, seed, &mut finished) } else { None };
     let account = account_of(entry, &*ready, (seed, &finished), tells_story, args);
     // An interrupted run cannot be compared.
-    let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
+    let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, RunOptions::default()));
     let compared = compared.filter(|_| !interrupt::is_set());
     if args.show.contains(&Shown::Places) {
         show_places(&*ready, seed);
@@ -122,7 +122,7 @@ fn say_unless(quiet: bool, text: &str) {
 }
 
 /// Only a report for people has the reasons, which take further runs.
-fn account_of(entry: &Entry, ready: &dyn Runnable, run: (u64, &Finished), is_told: bool, args: &RunArgs) -> Account {
+fn account_of(entry: &Entry, ready: &Prepared, run: (u64, &Finished), is_told: bool, args: &RunArgs) -> Account {
     let (seed, finished) = run;
     let story = story_of(ready, seed, finished, is_told);
     let mut account = Account::of(ready, &finished.summary, &story, Examined::of(entry, ready, seed, Some(finished)));
@@ -133,28 +133,28 @@ fn account_of(entry: &Entry, ready: &dyn Runnable, run: (u64, &Finished), is_tol
 }
 
 /// Returns the story of a run, which repeats the run unless that has told it.
-fn story_of<'f>(ready: &dyn Runnable, seed: u64, finished: &'f Finished, is_told: bool) -> Cow<'f, Story> {
-    match is_told || finished.recording.is_some() {
-        true => Cow::Borrowed(&finished.observations.story),
-        false => Cow::Owned(ready.run_with_story(seed, false).1),
+fn story_of<'f>(ready: &Prepared, seed: u64, finished: &'f Finished, is_told: bool) -> Cow<'f, Story> {
+    if is_told || finished.recording.is_some() {
+        return Cow::Borrowed(&finished.observations.story);
     }
+    Cow::Owned(ready.run(seed, RunOptions { story: true, ..RunOptions::default() }).observations.story)
 }
 
 /// Runs one seed. A recorded run tells its story in any case.
 fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, tells_story: bool) -> Finished {
     // Both runs of a seed are recorded, so that the report can show the first difference.
     if args.twice {
-        return opened.seeded().run_twice(seed, true);
+        return opened.seeded().run(seed, RunOptions { repeat: Repeat::Always, ..RunOptions::recording(true) });
     }
     if opened.ready.may_differ() {
-        return opened.seeded().run_checking_determinism(seed, true);
+        return opened.seeded().run(seed, RunOptions { repeat: Repeat::IfWorthwhile, ..RunOptions::recording(true) });
     }
 
     let records = args.out.is_some() || !args.show.is_empty();
     if tells_story {
-        return opened.ready.run_with(seed, RunOptions { story: true, ..RunOptions::recording(records) });
+        return opened.ready.run(seed, RunOptions { story: true, ..RunOptions::recording(records) });
     }
-    opened.seeded().run(seed, records)
+    opened.seeded().run(seed, RunOptions::recording(records))
 }
 
 /// Checks the options against the scenario, and returns the seeds to run.
@@ -177,12 +177,12 @@ fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Fa
 
 /// Adds a recording to a violation, and to any failure with a planted bug. The report refers to earlier steps, which
 /// only a recording contains.
-fn record_violation(ready: &dyn Runnable, seed: u64, finished: &mut Finished) {
+fn record_violation(ready: &Prepared, seed: u64, finished: &mut Finished) {
     let Finished { summary, recording, .. } = &*finished;
     let has_mistake = !summary.bugs.is_empty() && failed_check(summary, &ready.scenario().file.expect).is_some();
     if (matches!(summary.ending, Ending::Violated(_)) || has_mistake) && recording.is_none() {
         // A node that is not deterministic may behave differently this time.
-        let again = ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) });
+        let again = ready.run(seed, RunOptions { words: true, ..RunOptions::recording(true) });
         if again.summary.digest == finished.summary.digest {
             finished.recording = again.recording;
             finished.observations = again.observations;
@@ -248,8 +248,8 @@ fn as_json(scenario: &Scenario, seed: u64, finished: &Finished, account: &Accoun
     report
 }
 
-fn show_places(ready: &dyn Runnable, seed: u64) {
-    let finished = ready.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
+fn show_places(ready: &Prepared, seed: u64) {
+    let finished = ready.run(seed, RunOptions { places: true, ..RunOptions::default() });
     for line in places::table(&finished.observations.places.calls) {
         say(&line);
     }

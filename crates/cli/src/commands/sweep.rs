@@ -27,7 +27,7 @@ use splitbrain_report::text::vocabulary::Vocabulary;
 use splitbrain_report::text::{compare, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
-use splitbrain_search::sweep::{Group, Repeat, SweepReport, Work, sweep_with};
+use splitbrain_search::sweep::{Group, SweepReport, Work, sweep};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use work::Swept;
@@ -208,14 +208,14 @@ fn one(
 ) -> Result<(SweepReport, Option<SweepReport>), Failure> {
     let Swept { opened, set, .. } = swept;
     let (id, seeds, is_shard) = (&opened.scenario.id, swept.seeds(args), session.is_shard());
-    let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
+    let repeats_all = args.twice || opened.ready.may_differ();
     // Shards must agree on where they can stop.
     let is_slow = !opened.ready.kind().is_cheap_to_repeat && !is_shard;
     let work = Work {
         ready: opened.seeded(),
         expect: &opened.scenario.file.expect,
         seeds,
-        repeat,
+        repeats_all,
         jobs: threads(args.jobs),
         is_slow,
     };
@@ -230,7 +230,7 @@ fn one(
     show(&mut progress, 0);
 
     let (mut printed, ran_before) = (Ok(()), session.journal.ran);
-    let report = sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |state, journal| {
+    let report = sweep(&work, &mut session.journal, &mut |state, journal| {
         show(&mut progress, state.count);
         if args.per_seed.is_some() && !is_shard && printed.is_ok() {
             printed = progress.hidden(|| print_each(args, id, set, &state.latest));
@@ -274,9 +274,9 @@ fn sweep_baseline(
     let covered = if done == total { work.seeds.count() } else { covered.min(work.seeds.count()) };
     let seeds = SeedRange { first: work.seeds.first, last: work.seeds.first + (covered - 1) as u64 };
 
-    let work = Work { ready, expect: &ready.scenario().file.expect, seeds, repeat: Repeat::Some, ..*work };
+    let work = Work { ready, expect: &ready.scenario().file.expect, seeds, repeats_all: false, ..*work };
     session.journal.begin(swept.part() + 1);
-    let report = sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |_, _| true);
+    let report = sweep(&work, &mut session.journal, &mut |_, _| true);
     let report = report.map_err(Failure::Internal)?;
 
     // After an interrupt there are fewer runs without faults, so they cannot be compared.

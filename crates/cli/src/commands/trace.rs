@@ -27,7 +27,7 @@ use splitbrain_report::text::selection::Selection;
 use splitbrain_report::text::steps::{Steps, about_cycle};
 use splitbrain_report::text::vocabulary::Vocabulary;
 use splitbrain_report::text::{table::count, table::number, trace};
-use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
+use splitbrain_scenario::{Finished, Prepared, RunOptions, Scenario};
 
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -45,7 +45,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         return capture(&*ready, seed, (args, out), listening);
     }
     let places = args.why && ready.kind().has_places;
-    let finished = ready.run_with(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
+    let finished = ready.run(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
     drop(listening);
     if let Some(with) = &args.diff {
         let opened = Opened { entry, scenario, ready, swarm: None };
@@ -117,7 +117,7 @@ fn put(out: Option<Destination>, bytes: &[u8]) -> Result<(), Failure> {
 
 /// Writes the packets that the nodes send, or all at the interfaces of some nodes.
 fn capture(
-    ready: &dyn Runnable,
+    ready: &Prepared,
     seed: u64,
     (args, out): (&TraceArgs, Option<Destination>),
     listening: Listening,
@@ -128,7 +128,7 @@ fn capture(
     if args.out.is_none() && prints_to_terminal() {
         return Err(Failure::Bad("--format pcap is no text: use --out FILE, or a pipe".to_owned()));
     }
-    let finished = ready.run_with(seed, RunOptions { packets: true, ..RunOptions::default() });
+    let finished = ready.run(seed, RunOptions { packets: true, ..RunOptions::default() });
     drop(listening);
 
     let is_shown =
@@ -163,9 +163,9 @@ impl Shown<'_> {
     }
 }
 
-fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Explanation> {
+fn explain(ready: &Prepared, seed: u64, finished: &Finished, quiet: bool) -> Option<Explanation> {
     let (_listening, mut progress) = (listen(), Progress::new(quiet));
-    let why = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
+    let why = Explanation::of(ready, (seed, finished), BUDGET, &mut |steps| {
         progress.say(&format!("finding the steps that the violation needs: {} left", number(steps as u64)));
     });
     progress.clear();
@@ -173,7 +173,7 @@ fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) ->
 }
 
 /// Tells the steps of a failure on two screens at most.
-fn in_words(ready: &dyn Runnable, (seed, finished): (u64, &Finished), shown: &Shown) -> String {
+fn in_words(ready: &Prepared, (seed, finished): (u64, &Finished), shown: &Shown) -> String {
     let recording = finished.recording.as_ref().expect("the run was recorded");
     let steps_of = |lines: &[&Line]| {
         let firsts = lines.iter().filter(|line| trace::begins_step(&line.what));

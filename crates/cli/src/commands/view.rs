@@ -17,7 +17,7 @@ use splitbrain_explain::explanation::failed_check;
 use splitbrain_report::page::{self, RunWriter};
 use splitbrain_report::text::run::{command, quoted_path};
 use splitbrain_report::text::table::number;
-use splitbrain_scenario::{Divergence, Finished, RunOptions, Runnable, Scenario};
+use splitbrain_scenario::{Divergence, Finished, Prepared, RunOptions, Scenario};
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -33,7 +33,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let destination = given.map_or_else(|| claim(usual_path(scenario, seed), Format::Page), Ok)?;
     doing(command("view", scenario, seed));
     let (finished, writer) = match args.diff {
-        Some(_) => (first.ready.run(seed, true), RunWriter::default()),
+        Some(_) => (first.ready.run(seed, RunOptions::recording(true)), RunWriter::default()),
         None => run_and_pack(&*first.ready, seed),
     };
     let recording = finished.recording.as_ref().expect("the run was recorded");
@@ -42,7 +42,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let mut divergence = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
-        let other = second.ready.run(seed, true);
+        let other = second.ready.run(seed, RunOptions::recording(true));
         let recorded = other.recording.as_ref().expect("the run was recorded");
         let Some(found) = Divergence::of(&recording.lines, &recorded.lines) else {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
@@ -90,12 +90,12 @@ pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<()
 }
 
 /// Packs the events of a long run while it runs, which saves most of the memory.
-fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
+fn run_and_pack(ready: &Prepared, seed: u64) -> (Finished, RunWriter) {
     let writer = Rc::new(RefCell::new(RunWriter::default()));
     let shared = Rc::clone(&writer);
     let mut options = RunOptions::recording(true);
     options.line_sink = Some(Box::new(move |lines| shared.borrow_mut().add_lines(lines)));
-    let finished = ready.run_with(seed, options);
+    let finished = ready.run(seed, options);
 
     let has_failed = failed_check(&finished.summary, &ready.scenario().file.expect).is_some();
     let is_enough = !ready.kind().is_cheap_to_repeat && finished.recording.as_ref().is_some_and(Recording::is_whole);
@@ -105,7 +105,7 @@ fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
 
     // The explanation of a failure needs all events at once, and their words.
     drop((finished, writer));
-    (ready.run_with(seed, RunOptions { words: true, ..RunOptions::recording(true) }), RunWriter::default())
+    (ready.run(seed, RunOptions { words: true, ..RunOptions::recording(true) }), RunWriter::default())
 }
 
 /// Returns the packed run, and the headline of its failure.

@@ -2,10 +2,10 @@
 
 use crate::shared::open::Opened;
 use crate::shared::output::Failure;
-use splitbrain_scenario::{Runnable, Scenario, VerdictKind};
+use splitbrain_scenario::{Prepared, Scenario, VerdictKind};
 
 /// Prepares the same scenario without faults. Fails for a schedule, because its faults are separate steps.
-pub(crate) fn without_faults(opened: &Opened) -> Result<Box<dyn Runnable>, Failure> {
+pub(crate) fn without_faults(opened: &Opened) -> Result<Box<Prepared>, Failure> {
     let Opened { entry, scenario, swarm, .. } = opened;
     if swarm.is_some() {
         let why = "--compare-without-faults needs a fixed scenario: omit --swarm";

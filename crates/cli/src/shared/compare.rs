@@ -9,7 +9,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::text::compare::difference;
 use splitbrain_report::text::run::command;
-use splitbrain_scenario::{Finished, Seed};
+use splitbrain_scenario::{Finished, RunOptions, Seed};
 use splitbrain_search::branches::WhatIf;
 use std::path::PathBuf;
 
@@ -46,7 +46,7 @@ pub(crate) fn diff(
 
 /// Runs the second scenario and prints the first difference.
 fn show(first: &Opened, seed: u64, finished: &Finished, second: &Opened, other_seed: u64) -> Result<u8, Failure> {
-    let other = second.ready.run(other_seed, true);
+    let other = second.ready.run(other_seed, RunOptions::recording(true));
     let commands = [command("run", &first.scenario, seed), command("run", &second.scenario, other_seed)];
     let (Some(one), Some(two)) = (&finished.recording, &other.recording) else {
         return Err(Failure::Internal("a run was not recorded".to_owned()));
@@ -71,7 +71,7 @@ pub(crate) fn what_if(
     changes: &[String],
     redraw: Option<Nanos>,
 ) -> Result<u8, Failure> {
-    let finished = opened.ready.run(seed, true);
+    let finished = opened.ready.run(seed, RunOptions::recording(true));
     let mut what_if = WhatIf::new(opened.entry, &opened.scenario, seed);
     for words in changes {
         what_if.add(words, &finished).map_err(|why| Failure::Bad(format!("--what-if: `{words}`: {why}")))?;

@@ -8,7 +8,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::files::failure::FailureFile;
 use splitbrain_report::text::table::count;
-use splitbrain_scenario::{Runnable, Scenario};
+use splitbrain_scenario::{Prepared, Scenario};
 use splitbrain_search::replay::{Control, Rate, Stored};
 
 /// A log file gets a line this often. Some CI services end a job that is silent for minutes.
@@ -21,7 +21,7 @@ pub(crate) struct Searcher<'a> {
     pub quiet: bool,
 }
 
-pub(crate) fn stored<'a>(file: &'a FailureFile, ready: &'a dyn Runnable) -> Stored<'a> {
+pub(crate) fn stored<'a>(file: &'a FailureFile, ready: &'a Prepared) -> Stored<'a> {
     let FailureFile { seed, check, kind, evidence, struck, control, .. } = file;
     let (struck, control) = (struck.as_deref(), control.as_ref());
     Stored { ready, seed: seed.0, check, kind: kind.as_deref(), evidence: Some(evidence), struck, control }

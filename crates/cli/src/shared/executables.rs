@@ -1,12 +1,12 @@
 //! Identifies the programs that a scenario runs. A seed holds only for the same binaries.
 
 use splitbrain_core::node::Digest;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 use std::collections::BTreeMap;
 
 /// Returns a hash of each executable by the name of its file, because its folder differs between machines. Several
 /// files with one name, as in an upgrade, are numbered.
-pub(crate) fn hashes(ready: &dyn Runnable) -> BTreeMap<String, String> {
+pub(crate) fn hashes(ready: &Prepared) -> BTreeMap<String, String> {
     let mut hashes = BTreeMap::new();
     for path in ready.harness().executables {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -19,7 +19,7 @@ pub(crate) fn hashes(ready: &dyn Runnable) -> BTreeMap<String, String> {
 }
 
 /// Returns a clause for each executable that is not the recorded one.
-pub(crate) fn changes(recorded: &BTreeMap<String, String>, ready: &dyn Runnable) -> String {
+pub(crate) fn changes(recorded: &BTreeMap<String, String>, ready: &Prepared) -> String {
     let now = if recorded.is_empty() { BTreeMap::new() } else { hashes(ready) };
     let changed = recorded.iter().filter(|(name, hash)| now.get(*name) != Some(hash));
     changed.map(|(name, _)| format!("; `{name}` differs from the recorded file")).collect()

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::run::schedule;
 use splitbrain_report::files::scenario;
-use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed};
+use splitbrain_scenario::{Finished, Prepared, Scenario, ScenarioFile, Seed};
 
 /// Returns a scenario whose schedule replays this run. The replay has the same digest.
 pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
@@ -49,7 +49,7 @@ pub(crate) fn played(file: &ScenarioFile) -> Value {
 
 /// Returns the scenario with every default filled in, including the configuration of the protocol, and with the faults
 /// of its plan. Its runs have the same digests.
-pub(crate) fn resolved(ready: &dyn Runnable) -> String {
+pub(crate) fn resolved(ready: &Prepared) -> String {
     let mut file = ready.scenario().file.clone();
     if let serde_json::Value::Object(config) = ready.config() {
         file.config = config;

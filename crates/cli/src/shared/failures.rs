@@ -13,7 +13,7 @@ use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::files::failure::FailureFile;
-use splitbrain_scenario::{Finished, Runnable, Scenario, VerdictKind, json_of};
+use splitbrain_scenario::{Finished, Prepared, Scenario, VerdictKind, json_of};
 use splitbrain_search::hunt::{FailureKind, Filed, Found, Standing};
 use splitbrain_search::shrink::Reason;
 use splitbrain_search::sweep::Group;
@@ -116,7 +116,7 @@ pub(crate) fn of_found(opened: &Opened, found: &Found) -> Result<Option<FailureF
     Ok(file.map(|file| with_workload(FailureFile { cause: found.cause.clone(), ..file }, opened)))
 }
 
-fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failure> {
+fn of_run(ready: &Prepared, seed: u64) -> Result<Option<FailureFile>, Failure> {
     if interrupt::is_set() {
         return Ok(None);
     }
@@ -124,11 +124,7 @@ fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failur
 }
 
 /// Describes the failure of a run from [`host::run`], if it has one.
-pub(crate) fn of_finished(
-    ready: &dyn Runnable,
-    seed: u64,
-    finished: &Finished,
-) -> Result<Option<FailureFile>, Failure> {
+pub(crate) fn of_finished(ready: &Prepared, seed: u64, finished: &Finished) -> Result<Option<FailureFile>, Failure> {
     let summary = &finished.summary;
     let Some((reason, evidence)) = Reason::of(summary, &ready.scenario().file.expect) else { return Ok(None) };
 
@@ -141,7 +137,7 @@ pub(crate) fn of_finished(
 }
 
 fn describe(
-    ready: &dyn Runnable,
+    ready: &Prepared,
     seed: u64,
     digest: &str,
     failure: (&Reason, &str),

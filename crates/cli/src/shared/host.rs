@@ -3,7 +3,7 @@
 use serde_json::Value;
 use splitbrain_core::node::Digest;
 use splitbrain_core::node::host::{Access, HostRecord, Inputs};
-use splitbrain_scenario::{Finished, RunOptions, Runnable};
+use splitbrain_scenario::{Finished, Prepared, RunOptions};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 const OF_MACHINE: [&str; 4] = ["/etc/ld.so.cache", "/etc/localtime", "/etc/passwd", "/etc/group"];
 
 /// Records a run, with the inputs of its programs.
-pub(crate) fn run(ready: &dyn Runnable, seed: u64) -> Finished {
-    let mut finished = ready.run_with(seed, RunOptions { inputs: true, ..RunOptions::recording(true) });
+pub(crate) fn run(ready: &Prepared, seed: u64) -> Finished {
+    let mut finished = ready.run(seed, RunOptions { inputs: true, ..RunOptions::recording(true) });
 
     // Splitbrain itself reads some files, and checks the programs that never start.
     let inputs = &mut finished.observations.inputs;
@@ -124,7 +124,7 @@ fn variables<'r>(recorded: &'r HostRecord, now: &'r HostRecord) -> impl Iterator
 }
 
 /// Names the variables that do not have the user's values, because a failure file or the scenario says so.
-pub(crate) fn restored(ready: &dyn Runnable) -> Option<String> {
+pub(crate) fn restored(ready: &Prepared) -> Option<String> {
     let variables = ready.scenario().file.config.get("host")?.get("variables")?.as_object()?;
     let names: Vec<&str> = variables.keys().map(String::as_str).collect();
     (!names.is_empty()).then(|| format!("these variables are as recorded: {}", names.join(", ")))

@@ -6,12 +6,13 @@ use crate::shared::output::{Failure, instead, say, warn_once};
 use crate::shared::stored_run::warn_of_other_run;
 use crate::shared::{host, read, scripts, set_aside, travel};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_engine::run::interrupt;
 use splitbrain_explain::smallest::as_if_read;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::text::run::command;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seed, Seeded};
+use splitbrain_scenario::{
+    Finished, Prepared, Problem, RunOptions, Scenario, ScenarioError, ScenarioFile, Seed, Seeded,
+};
 use splitbrain_search::first::first;
 use splitbrain_search::hunt::{self, Candidate};
 
@@ -19,7 +20,7 @@ use splitbrain_search::hunt::{self, Candidate};
 pub(crate) struct Opened<'e> {
     pub entry: &'e Entry,
     pub scenario: Scenario,
-    pub ready: Box<dyn Runnable>,
+    pub ready: Box<Prepared>,
     /// Draws a different scenario for each seed, if the user wants that.
     pub swarm: Option<Swarm>,
 }
@@ -127,7 +128,8 @@ pub(crate) fn candidates<'e>(
 /// interrupt.
 pub(crate) fn failing_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> {
     let seed = chosen_seed(opened, given)?;
-    let digest = || opened.ready.kind().is_cheap_to_repeat.then(|| opened.ready.run(seed, false).summary.digest);
+    let digest =
+        || opened.ready.kind().is_cheap_to_repeat.then(|| opened.ready.run(seed, RunOptions::default()).summary.digest);
     warn_of_other_run(&opened.scenario, seed, digest);
     Some(seed)
 }
@@ -137,14 +139,14 @@ pub(crate) fn chosen_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> {
     match given {
         Some(Seed(seed)) => Some(seed),
         None => {
-            let (run, file) = (|seed| opened.seeded().run(seed, false), &opened.scenario.file);
-            first(&file.expect, file.seeds_to_run(), run, interrupt::flag(), |_| {}).ok().map(|(seed, _)| seed)
+            let (run, file) = (|seed| opened.seeded().run(seed, RunOptions::default()), &opened.scenario.file);
+            first(&file.expect, file.seeds_to_run(), run, |_| {}).ok().map(|(seed, _)| seed)
         }
     }
 }
 
 /// Checks a changed scenario like one from a file, and prepares it.
-pub(crate) fn load(entry: &Entry, scenario: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
+pub(crate) fn load(entry: &Entry, scenario: &Scenario, file: &ScenarioFile) -> Option<Box<Prepared>> {
     entry.load(as_if_read(scenario, file)?).ok()
 }
 
@@ -169,7 +171,7 @@ pub(crate) fn check_schedule(opened: &Opened) -> Result<(), Failure> {
     if opened.scenario.file.schedule.is_none() || !opened.ready.kind().is_cheap_to_repeat {
         return Ok(());
     }
-    playable(&opened.scenario, &opened.ready.run(0, false))
+    playable(&opened.scenario, &opened.ready.run(0, RunOptions::default()))
 }
 
 /// Reads and checks scenarios, and gives each a name that no other has. Their plans are not yet turned into faults.

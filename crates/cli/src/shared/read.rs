@@ -121,7 +121,7 @@ pub(crate) fn experiment(
     catalog: &Catalog,
     name: &Path,
     seeds: Option<SeedRange>,
-) -> Result<Experiment<'static>, ScenarioError> {
+) -> Result<Experiment, ScenarioError> {
     Experiment::of(catalog.entries, experiment_file(catalog, name)?, seeds)
 }
 

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
-use splitbrain_scenario::{Runnable, Scenario, json_of};
+use splitbrain_scenario::{Prepared, RunOptions, Scenario, json_of};
 use std::path::Path;
 
 /// Returns the script as it is now: at its recorded path, or else next to the stored run.
@@ -32,11 +32,11 @@ pub(crate) fn warn_if_edited(scenario: &Scenario) {
 }
 
 /// Warns of the fields that the runs of a scenario have read in vain. If it has not run itself, it runs from `seed`.
-pub(crate) fn warn_of_slips(ready: &dyn Runnable, seed: u64) {
+pub(crate) fn warn_of_slips(ready: &Prepared, seed: u64) {
     let harness = ready.harness();
     let Some(watcher) = harness.watcher().filter(|_| !interrupt::is_set()) else { return };
     if watcher.usage().is_empty() {
-        ready.run(seed, false);
+        ready.run(seed, RunOptions::default());
     }
     watcher.slips(&watcher.usage(), ready.scenario().file.nodes).into_iter().for_each(warn_once);
 }

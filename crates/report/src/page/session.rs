@@ -8,7 +8,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_engine::transcript::packed::Packer;
 use splitbrain_engine::transcript::still::still;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Runnable, Scenario, ScenarioError, SeedRange};
+use splitbrain_scenario::{Prepared, Scenario, ScenarioError, SeedRange};
 use splitbrain_search::branches::{Branches, Fork, FutureHunt, Outcome, Recorded, branches, shown};
 
 /// All that the page can ask for. Branches count from 0, which is the scenario itself. `now` is in nanoseconds.
@@ -139,7 +139,7 @@ fn outcome(Outcome { verdict, done, longest_gap, digest, violated, .. }: &Outcom
 }
 
 /// Returns what the menus of the page can offer.
-fn offer(entry: &Entry, ready: &dyn Runnable) -> Value {
+fn offer(entry: &Entry, ready: &Prepared) -> Value {
     let harness = ready.harness();
     let operations = harness.abilities.operations.map_or(entry.family.operations, |chosen| chosen.mixed);
     let bugs: Value = entry.bugs.iter().map(|bug| json!({ "name": bug.name, "about": bug.about })).collect();

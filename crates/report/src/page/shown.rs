@@ -16,12 +16,11 @@ use splitbrain_consistency::transactions::is_transactional;
 use splitbrain_core::node::{SortedMap, SortedSet};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_engine::run::interrupt;
 use splitbrain_engine::transcript::row::{self, number};
 use splitbrain_explain::explanation::{BUDGET, Explanation, failed_check};
 use splitbrain_explain::happened_before::story;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_scenario::{Finished, Prepared};
 use std::collections::BTreeSet;
 
 /// The number of lines about steps with which the page of a failure opens.
@@ -47,9 +46,9 @@ pub fn of_run(about: &Value, recording: &Recording, history: &[String]) -> Value
 
 /// Explains a recorded run for the page, with the same steps and words as `trace --why`. `entry` describes the checks
 /// and the planted bugs.
-pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, entry: Option<&Entry>) -> Value {
+pub fn explanation(ready: &Prepared, seed: u64, finished: &Finished, entry: Option<&Entry>) -> Value {
     let Some(recording) = &finished.recording else { return explained(&[], &finished.history) };
-    let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) else {
+    let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET, &mut |_| {}) else {
         return explained(&story(recording), &finished.history);
     };
 
@@ -82,7 +81,7 @@ pub fn explanation(ready: &dyn Runnable, seed: u64, finished: &Finished, entry: 
 }
 
 /// Describes a run for the heading of the page.
-pub fn heading(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
+pub fn heading(ready: &Prepared, seed: u64, finished: &Finished) -> Value {
     let scenario = ready.scenario();
     let aliases: Map<String, Value> =
         ready.harness().aliases.iter().map(|(node, name)| (node.to_string(), json!(name))).collect();

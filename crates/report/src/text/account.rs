@@ -13,7 +13,7 @@ use splitbrain_core::spec::story::Sentence;
 use splitbrain_engine::observe::story::{Disruption, Story};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_explain::examined::Examined;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 
 /// The step of an event that has only a time. It follows all steps of that time.
 pub(crate) const BETWEEN_STEPS: u64 = u64::MAX;
@@ -51,7 +51,7 @@ struct Workload {
 }
 
 impl Workload {
-    fn of(ready: &dyn Runnable) -> Option<Self> {
+    fn of(ready: &Prepared) -> Option<Self> {
         let (plain, scenario) = (ready.harness().plain_workload?, ready.scenario());
         let (file, workload) = (&scenario.file, &scenario.file.workload);
         if !scenario.has_plain_workload() {
@@ -66,7 +66,7 @@ impl Workload {
 
 impl Account {
     /// Completes the summary of a run.
-    pub fn of(ready: &dyn Runnable, summary: &Summary, story: &Story, examined: Examined) -> Self {
+    pub fn of(ready: &Prepared, summary: &Summary, story: &Story, examined: Examined) -> Self {
         let is_whole = matches!(summary.ending, Ending::Completed | Ending::Stalled(_));
         let file = &ready.scenario().file;
         Account {

@@ -7,7 +7,7 @@ use splitbrain_core::node::correction::Replaced;
 use splitbrain_engine::observe::plain::without_braces;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_explain::correction::Corrected;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 
 /// The maximum number of actions that are named for each of the two nodes.
 const ACTIONS_MAX: usize = 2;
@@ -15,7 +15,7 @@ const ACTIONS_MAX: usize = 2;
 const VALUE_MAX: usize = 70;
 
 /// Returns sentences about the mistake in the step that begins with this line. The first one says the most.
-pub(crate) fn correction(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
+pub(crate) fn correction(ready: &Prepared, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
     let sentences = of_step(ready, seed, faulty, line);
     if !sentences.is_empty() {
         return sentences;
@@ -32,7 +32,7 @@ fn repetition_before(faulty: &Teller, line: usize) -> Option<usize> {
         .find(|earlier| is_same_event(&lines[*earlier], &lines[line]) && faulty.step(*earlier).mistakes == mistakes)
 }
 
-fn of_step(ready: &dyn Runnable, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
+fn of_step(ready: &Prepared, seed: u64, faulty: &Teller, line: usize) -> Vec<String> {
     let Line { step, node: Some(node), .. } = faulty.recording.lines[line] else { return Vec::new() };
     let Some(Corrected { recording, replaced }) = Corrected::from_step(ready, seed, step) else {
         return Vec::new();

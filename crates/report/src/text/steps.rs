@@ -15,7 +15,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_explain::explanation::{Explanation, failed_check};
 use splitbrain_explain::repeats::is_fault;
-use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_scenario::{Finished, Prepared};
 use std::collections::BTreeMap;
 
 /// Each explained mistake costs a run.
@@ -80,7 +80,7 @@ impl Steps {
     ///
     /// # Panics
     /// If the run was not recorded.
-    pub fn of_failure(ready: &dyn Runnable, seed: u64, finished: &Finished, explanation: &Explanation) -> Steps {
+    pub fn of_failure(ready: &Prepared, seed: u64, finished: &Finished, explanation: &Explanation) -> Steps {
         let (recording, file) = (finished.recording.as_ref().expect("the run was recorded"), &ready.scenario().file);
         let vocabulary = Vocabulary::of(&ready.harness());
         let teller = Teller::of(recording, &vocabulary);

@@ -5,6 +5,7 @@ use splitbrain_core::node::host::Inputs;
 use splitbrain_core::node::inspection::Inspection;
 use splitbrain_core::node::monitor::{Captured, Obstacle, Progress};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::measure::Arguments;
 use splitbrain_engine::erased::Mark;
 use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
@@ -15,7 +16,7 @@ use splitbrain_engine::run::nemesis::SharedNemesis;
 use std::fmt;
 use std::rc::Rc;
 
-/// The options of [`Runnable::run_with`](crate::Runnable::run_with). By default, all are off.
+/// The options of [`Prepared::run`](crate::Prepared::run). By default, all are off.
 #[derive(Default)]
 pub struct RunOptions {
     /// Records a trace.
@@ -32,10 +33,16 @@ pub struct RunOptions {
     pub places: bool,
     /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
     pub twins: bool,
-    /// Lists the lost writes under [`Summary::counted`](splitbrain_engine::observe::summary::Summary::counted), and
-    /// fills the history. For that, a timed run continues after a violation. Its ending and its digest stay those of
-    /// the violation, and everything else covers the whole run.
+    /// Lists the lost writes under [`Summary::counted`](splitbrain_engine::observe::summary::Summary::counted). For
+    /// that, a timed run continues after a violation. Its ending and its digest stay those of the violation, and
+    /// everything else covers the whole run.
     pub counts_losses: bool,
+    /// Fills [`Finished::history`](crate::Finished::history), as `record` does.
+    pub history: bool,
+    /// Fills [`Finished::operations`](crate::Finished::operations).
+    pub operations: bool,
+    /// The measure of the family that fills [`Finished::measured`](crate::Finished::measured).
+    pub measure: Option<(String, Arguments)>,
     /// When a second run checks that the first one was deterministic.
     pub repeat: Repeat,
     /// Receives a line after each step of a server.
@@ -76,10 +83,21 @@ pub enum Repeat {
     /// It runs once.
     #[default]
     Never,
-    /// As in [`Seeded::run_checking_determinism`](crate::Seeded::run_checking_determinism).
+    /// It runs twice, unless the first run is long, has passed, and has nodes that
+    /// [seldom differ](splitbrain_core::node::Harness::seldom_differs).
     IfWorthwhile,
     /// It runs twice.
     Always,
+}
+
+/// Sweeps and hunts run the multiples of this number twice.
+pub const REPEAT_EVERY: u64 = 64;
+
+impl Repeat {
+    /// Returns how often a sweep runs a seed by default. This check of determinism costs 1.6 %.
+    pub fn of_seed(seed: u64) -> Self {
+        if seed.is_multiple_of(REPEAT_EVERY) { Repeat::Always } else { Repeat::Never }
+    }
 }
 
 /// What a run has shown besides its summary. A part is empty unless [`RunOptions`] asks for it, or it costs nothing.

@@ -15,11 +15,11 @@ pub struct Finished {
     pub verdict: Verdict,
     /// Counters, times and the ending of the run.
     pub summary: Summary,
-    /// The operations of the clients, one JSON object per line. Empty unless the run was recorded.
+    /// The operations of the clients, one JSON object per line. Empty unless the options ask for it or for a trace.
     pub history: Vec<String>,
     /// The trace of the run. `None` unless the run was recorded.
     pub recording: Option<Recording>,
-    /// The start and the end of each operation. Empty unless the run was measured.
+    /// The start and the end of each operation. Empty without [`RunOptions::operations`](crate::RunOptions).
     pub operations: Vec<Operation>,
     /// The sample of a measure of the family. `None` unless the caller named one.
     pub measured: Option<Sample>,
@@ -41,8 +41,8 @@ impl Finished {
     }
 }
 
-/// A completed run, with the history in the types of its family.
-pub struct AnyRun {
+/// A run that is judged, while its history still has the types of its family.
+pub(crate) struct AnyRun {
     /// How the run ended, compared with the expectations of the scenario.
     pub verdict: Verdict,
     /// Counters, times and the ending of the run.

@@ -5,7 +5,6 @@ use crate::judge::observations::{Repeat, RunOptions};
 use crate::judge::outcome::{AnyRun, Difference, Divergence, Finished, Twice};
 use crate::judge::verdict::{Verdict, VerdictKind};
 use crate::prepare::prepared::Prepared;
-use crate::run::runnable::Runnable;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
@@ -56,11 +55,6 @@ impl Prepared {
         }
     }
 
-    /// Runs twice in this thread. Returns the run with the worse verdict, and the differences.
-    pub fn compare_two_runs(&self, seed: u64, record: bool) -> (AnyRun, Twice) {
-        self.compare(self.run_from(seed, record), self.run_from(seed, record), seed)
-    }
-
     pub(crate) fn compare(&self, first: AnyRun, second: AnyRun, seed: u64) -> (AnyRun, Twice) {
         let worse_is_second = second.verdict.kind.badness() > first.verdict.kind.badness();
         if interrupt::is_set() {
@@ -106,7 +100,8 @@ impl Prepared {
     pub(crate) fn record_until_divergence(&self, seed: u64) -> Option<Divergence> {
         // Runs of programs are slow, and each pair that differs takes two more.
         let pairs = if self.config.may_differ() { 2 } else { PAIRS_MAX };
-        (0..pairs).take_while(|_| !interrupt::is_set()).find_map(|_| match self.compare_two_runs(seed, true).1 {
+        let twice = || self.run(seed, RunOptions { repeat: Repeat::Always, ..RunOptions::recording(true) }).twice;
+        (0..pairs).take_while(|_| !interrupt::is_set()).find_map(|_| match twice()? {
             Twice::Same | Twice::Interrupted => None,
             Twice::Differs(difference) => difference.parting,
         })

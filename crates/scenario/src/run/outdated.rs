@@ -8,7 +8,6 @@ use crate::judge::outcome::AnyRun;
 use crate::judge::verdict::VerdictKind;
 use crate::load::scenario::Scenario;
 use crate::prepare::prepared::Prepared;
-use crate::run::runnable::Runnable;
 use splitbrain_engine::observe::summary::Ending;
 
 impl Scenario {
@@ -60,7 +59,7 @@ impl Prepared {
         if !self.kind().is_cheap_to_repeat {
             return Some(format!("{doubt}; it skips the lines that no longer fit"));
         }
-        match self.run_from(0, false).observations.outdated {
+        match self.run(0, RunOptions::default()).observations.outdated {
             Some(outdated) => Some(format!("{origin}: {outdated}; `replay --update` renews the file")),
             None if self.scenario.file.expect.expects_failure() => None,
             // An exported run expects nothing, although it may have had a violation.

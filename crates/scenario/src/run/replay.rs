@@ -1,5 +1,6 @@
 //! Plays parts of a recorded run.
 
+use crate::judge::observations::RunOptions;
 use crate::judge::outcome::AnyRun;
 use crate::prepare::prepared::{Prepared, delays};
 use splitbrain_core::node::RequestId;
@@ -133,15 +134,17 @@ impl Prepared {
             Some(lines) => lines.to_vec(),
             None => {
                 let nodes = self.scenario.file.nodes;
-                let recording = self.run_from(seed, true).recording.ok_or("the run could not start")?;
+                let recording =
+                    self.run_once(seed, &mut RunOptions::recording(true)).recording.ok_or("the run could not start")?;
                 let lines = schedule::of_recording(&recording, nodes);
                 let lines = lines.iter().map(|line| schedule::parse_with(line, nodes, self.protocol().parse_op));
                 lines.collect::<Result<Vec<_>, _>>()?
             }
         };
         let steps = AnySteps::of(self.script(&lines, false), self.config.blueprint());
-        let is_correct =
-            |correct: &Prepared| !matches!(correct.run_from(seed, false).summary.ending, Ending::Violated(_));
+        let is_correct = |correct: &Prepared| {
+            !matches!(correct.run(seed, RunOptions::default()).summary.ending, Ending::Violated(_))
+        };
         Ok(Box::new(RecordedSteps {
             simulation: self,
             correct: self.without_bugs().filter(is_correct),

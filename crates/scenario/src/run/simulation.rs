@@ -1,5 +1,6 @@
 //! Runs a scenario on one type of node. This is the entry point of the library.
 
+use crate::judge::observations::RunOptions;
 use crate::judge::outcome::AnyRun;
 use crate::judge::verdict::Verdict;
 use crate::load::scenario::Scenario;
@@ -117,7 +118,8 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 
     /// Runs from `seed`, and records a trace if `record` is set.
     pub fn run_from(&self, seed: u64, record: bool) -> Run<N> {
-        let AnyRun { verdict, summary, history, recording, .. } = self.prepared.run_from(seed, record);
+        let AnyRun { verdict, summary, history, recording, .. } =
+            self.prepared.run_once(seed, &mut RunOptions::recording(record));
         Run { verdict, summary, history: history.typed::<N::Family>(), recording }
     }
 }

@@ -10,7 +10,6 @@ use crate::load::names::not_promised;
 use crate::prepare::prepared::{Prepared, delays};
 use crate::protocol::mixed_cluster::summed;
 use crate::protocol::time_limits::{judge_liveness, liveness_bounds, too_short};
-use crate::run::runnable::{Runnable, Seeded};
 use serde_json::json;
 use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;
@@ -37,13 +36,8 @@ pub(super) const KEEPS_RUNNING: &str = "keeps-running";
 const THINK_WITHOUT_LATENCY: Nanos = Nanos::from_millis(10);
 
 impl Prepared {
-    /// Runs from `seed`, and records a trace if `record` is set.
-    pub fn run_from(&self, seed: u64, record: bool) -> AnyRun {
-        self.run_once(seed, &mut RunOptions::recording(record))
-    }
-
     /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
-    pub fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
+    pub(crate) fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
         match self.scenario.other_version_of_schedule() {
             Some(version) => self.play_stored(version, options),
             None => self.run_on_machines(seed, options, self.scenario.file.lenient),
@@ -201,7 +195,7 @@ impl Prepared {
             violation.evidence = phrase!("{}; {why}", violation.evidence);
         }
         judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
-        let excused = self.allows_idle_faults().then(|| std::mem::take(&mut summary.faults));
+        let excused = self.harness().allows_idle_faults.then(|| std::mem::take(&mut summary.faults));
         let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
         summary.faults.extend(excused.into_iter().flatten());
         if (verdict.kind, &summary.ending) == (VerdictKind::Pass, &Ending::Completed)

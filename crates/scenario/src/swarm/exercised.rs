@@ -2,7 +2,8 @@
 //! untested however many seeds pass.
 
 use crate::judge::interned::Name;
-use crate::run::runnable::Runnable;
+use crate::judge::observations::RunOptions;
+use crate::prepare::prepared::Prepared;
 use crate::swarm::{Swarm, merge};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -110,7 +111,7 @@ pub struct Signs {
 
 impl Signs {
     /// Collects the signs that a run of a drawn scenario shows.
-    pub fn of(drawn: &dyn Runnable, summary: &Summary) -> Self {
+    pub fn of(drawn: &Prepared, summary: &Summary) -> Self {
         let scenario = drawn.scenario();
         let run = &scenario.file.run;
         let counts = summary.reached.iter().chain(&summary.checked).chain(&summary.counted);
@@ -231,7 +232,7 @@ impl Tracked {
             swarm.draw_without(seed, &further, self.feature.name).is_none_or(|without| {
                 let with = swarm.draw_with(seed, &further);
                 with.is_some_and(|with| is_on_anyway(&self.feature, &*with, &*without))
-                    || without.run(seed, false).summary.digest != digest
+                    || without.run(seed, RunOptions::default()).summary.digest != digest
             })
         };
         self.has_acted |= std::mem::take(&mut self.samples).into_iter().any(has_acted);
@@ -252,7 +253,7 @@ pub fn detour(redraw: &[Redraw], length: Nanos) -> [String; 2] {
 
 /// Returns whether a variant has the settings of a feature even without it, from the scenario or as defaults. A
 /// comparison then shows nothing.
-fn is_on_anyway(feature: &Feature, with: &dyn Runnable, without: &dyn Runnable) -> bool {
+fn is_on_anyway(feature: &Feature, with: &Prepared, without: &Prepared) -> bool {
     let (file, other) = (&with.scenario().file, &without.scenario().file);
     let mut rest = other.clone();
     rest.config.clone_from(&file.config);

@@ -5,7 +5,7 @@ use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_engine::faults::declared::{Degrade, Fault, Kind, Timing};
 use splitbrain_engine::overrides::{Draw, Redraw};
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Expect, Runnable, Scenario, ScenarioError, ScenarioFile, Seed};
+use splitbrain_scenario::{Expect, Prepared, Scenario, ScenarioError, ScenarioFile, Seed};
 
 /// What one intervention adds to a scenario. It has no effect before `at`.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -67,7 +67,7 @@ impl Trunk {
         Trunk { entry: entry.clone(), seed, scenario, of_branches, is_demanding: false }
     }
 
-    pub fn load(&self, changes: &[Change]) -> Result<Box<dyn Runnable>, String> {
+    pub fn load(&self, changes: &[Change]) -> Result<Box<Prepared>, String> {
         let mut file = self.scenario.file.clone();
         let own_faults = file.faults.len();
         for Change { at, mut faults, draw, seed, .. } in changes.iter().cloned() {
@@ -109,7 +109,7 @@ impl Trunk {
     }
 
     /// Goes through the text, so that a branch has exactly the checks and the run of its saved file.
-    fn prepare(&self, file: &ScenarioFile) -> Result<Box<dyn Runnable>, ScenarioError> {
+    fn prepare(&self, file: &ScenarioFile) -> Result<Box<Prepared>, ScenarioError> {
         let text = file.to_json().expect("a scenario is plain data").to_string();
         self.entry.load(Scenario::parse_with_recovery(&text, &self.scenario.origin, &[])?)
     }

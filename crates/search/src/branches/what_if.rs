@@ -8,7 +8,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::overrides::Draw;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioError};
+use splitbrain_scenario::{Finished, Prepared, RunOptions, Scenario, ScenarioError};
 
 /// A run with interventions. Unlike a branch, it keeps all expectations, and all interventions in any order.
 pub struct WhatIf<'a> {
@@ -54,7 +54,7 @@ impl<'a> WhatIf<'a> {
                     let run = if self.faults.is_empty() && self.planted.is_empty() {
                         original
                     } else {
-                        &so_far.run(self.seed, true)
+                        &so_far.run(self.seed, RunOptions::recording(true))
                     };
                     self.draws.push(change.find_in(run)?.draw);
                 }
@@ -84,7 +84,7 @@ impl<'a> WhatIf<'a> {
         overrides
     }
 
-    fn load(&self) -> Result<Box<dyn Runnable>, ScenarioError> {
+    fn load(&self) -> Result<Box<Prepared>, ScenarioError> {
         let changed = self.scenario.with_overrides(&[self.scenario.overrides.clone(), self.overrides()].concat())?;
         if self.scenario.drawn.is_some() {
             return Ok(self.entry.swarm(changed)?.draw(self.seed));

@@ -9,7 +9,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::faults::declared::{Kind, Plant, Request, Target};
 use splitbrain_engine::overrides::NewFate;
-use splitbrain_scenario::{Runnable, ScenarioFile, Sentence};
+use splitbrain_scenario::{Prepared, ScenarioFile, Sentence};
 
 /// An example of each verb that is allowed here.
 const EXAMPLES: [&str; 20] = [
@@ -42,7 +42,7 @@ pub(super) struct Described {
 }
 
 /// Reads an intervention in a run of a scenario. `now` is its time unless the words name one.
-pub(super) fn parse(text: &str, now: Option<Nanos>, scenario: &dyn Runnable) -> Result<Described, String> {
+pub(super) fn parse(text: &str, now: Option<Nanos>, scenario: &Prepared) -> Result<Described, String> {
     let mut sentence = Sentence::parse(text)?;
     let verbs = EXAMPLES.map(|example| example.split(' ').next().unwrap_or_default());
     let Some(index) = verbs.iter().position(|known| *known == sentence.verb) else {

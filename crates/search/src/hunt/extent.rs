@@ -6,7 +6,7 @@ use splitbrain_registry::Entry;
 use splitbrain_scenario::Scenario;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};
 
-impl Hunt<'_> {
+impl Hunt {
     /// Returns the labelled lines that follow the verdict `pass`.
     pub fn limits_of_pass(&self, entry: &Entry, scenario: &Scenario, candidates: &[Candidate]) -> Vec<String> {
         let mut lines = self.extent(candidates);

@@ -14,9 +14,8 @@ use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
-use splitbrain_scenario::{Finished, Runnable, ScenarioFile, SeedRange, VerdictKind};
+use splitbrain_scenario::{Finished, Prepared, RunOptions, ScenarioFile, SeedRange, VerdictKind};
 
 pub(crate) struct Futures<'t> {
     trunk: &'t Trunk,
@@ -48,8 +47,8 @@ impl<'t> Futures<'t> {
     }
 
     /// Runs one future for each seed, up to the first failure.
-    pub fn hunt(&mut self, seeds: SeedRange) -> Hunt<'static> {
-        let stop = Stop { at_first_failure: true, known: &[], is_late: &|| false, interrupted: interrupt::flag() };
+    pub fn hunt(&mut self, seeds: SeedRange) -> Hunt {
+        let stop = Stop { at_first_failure: true, known: &[], is_late: &|| false };
         Rounds::new(self, stop).run(seeds, None, &mut Journal::none(), &mut |_| {})
     }
 
@@ -110,17 +109,17 @@ impl<'t> Futures<'t> {
         Some(Change { faults, ..self.current.clone() })
     }
 
-    fn load(&self, future: &Change) -> Option<Box<dyn Runnable>> {
+    fn load(&self, future: &Change) -> Option<Box<Prepared>> {
         self.trunk.load(&[&self.past, std::slice::from_ref(future)].concat()).ok()
     }
 
     fn finish(&self, future: &Change, record: bool) -> Option<Finished> {
-        Some(self.load(future)?.run(self.trunk.seed, record))
+        Some(self.load(future)?.run(self.trunk.seed, RunOptions::recording(record)))
     }
 }
 
 impl Strategy for Futures<'_> {
-    fn begin(&self) -> Hunt<'static> {
+    fn begin(&self) -> Hunt {
         Hunt::new(self.plans.len())
     }
 
@@ -141,14 +140,14 @@ impl Strategy for Futures<'_> {
         vec![job]
     }
 
-    fn draw(&self, job: &Job) -> Box<dyn Runnable> {
+    fn draw(&self, job: &Job) -> Box<Prepared> {
         assert_eq!(self.current.seed, Some(job.seed), "a round has one job");
         self.load(&self.current).expect("it was valid when it was chosen")
     }
 
     fn run(&self, job: &Job, _: u64, _: &Hunt) -> Record<RunResult> {
         let drawn = self.draw(job);
-        let finished = drawn.run(self.trunk.seed, false);
+        let finished = drawn.run(self.trunk.seed, RunOptions::default());
         let reason = failed_check(&finished).map(|check| Reason::new(check, ""));
         let failure = reason.map(|reason| (reason, phrase!("{}", finished.verdict.reasons.join("; "))));
         job.record(self.plan(job.plan), &*drawn, failure, finished.summary)

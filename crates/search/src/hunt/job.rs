@@ -3,7 +3,6 @@
 use super::candidates::{CALM, OWN, overrides_of_user};
 use super::servers::{Coverage, Mutation, Order};
 use super::{Candidate, FailureKind, opening, walks};
-use crate::repeat::Repeat;
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -15,7 +14,7 @@ use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::{Signs, quiet_clients};
-use splitbrain_scenario::{Finished, Runnable, Twice};
+use splitbrain_scenario::{Finished, Prepared, Repeat, RunOptions, Twice};
 
 /// The reason of a failure, and its evidence.
 pub(super) type Failure = (Reason, Evidence);
@@ -114,7 +113,7 @@ impl Job {
     }
 
     /// Returns the scenario with further overrides, unless they make it invalid.
-    pub fn draw_with(&self, candidates: &[Candidate], overrides: &[String]) -> Option<Box<dyn Runnable>> {
+    pub fn draw_with(&self, candidates: &[Candidate], overrides: &[String]) -> Option<Box<Prepared>> {
         let swarm = &candidates[self.plan].swarm;
         if let Some(schedule) = &self.schedule {
             // A schedule replaces the faults and the times, and the disks of a search are immediate.
@@ -129,7 +128,7 @@ impl Job {
     }
 
     /// Returns the scenario without the mutation.
-    pub fn draw(&self, candidates: &[Candidate]) -> Box<dyn Runnable> {
+    pub fn draw(&self, candidates: &[Candidate]) -> Box<Prepared> {
         let redraw = (!self.redraw.is_empty()).then(|| format!("run.redraw={}", json!(self.redraw)));
         let swarm = &candidates[self.plan].swarm;
         let plain = || swarm.plain_with(&swarm.declared().overrides).expect("it was valid before");
@@ -147,16 +146,16 @@ impl Job {
             return opening::search(self, size, candidates);
         }
         let drawn = self.draw(candidates);
-        let is_sampled = drawn.kind().samples_determinism && Repeat::Some.has(self.seed);
+        let is_sampled = drawn.kind().samples_determinism && Repeat::of_seed(self.seed) == Repeat::Always;
         let finished = match drawn.may_differ() || is_sampled {
-            true => drawn.run_checking_determinism(self.seed, false),
-            false => drawn.run(self.seed, false),
+            true => drawn.run(self.seed, RunOptions { repeat: Repeat::IfWorthwhile, ..RunOptions::default() }),
+            false => drawn.run(self.seed, RunOptions::default()),
         };
         self.record(&candidates[self.plan].plan, &*drawn, failure_of(&*drawn, &finished), finished.summary)
     }
 
     /// Returns what a hunt keeps of the run.
-    pub fn record(&self, plan: &str, drawn: &dyn Runnable, found: Option<Failure>, run: Summary) -> Record<RunResult> {
+    pub fn record(&self, plan: &str, drawn: &Prepared, found: Option<Failure>, run: Summary) -> Record<RunResult> {
         let (mut before, mut failure) = (0, None);
         let mut result = RunResult {
             plan: plan.to_owned(),
@@ -180,7 +179,7 @@ impl Job {
 }
 
 /// Returns what all runs of a prepared scenario have used of its script.
-pub(super) fn usage_of(drawn: &dyn Runnable) -> Usage {
+pub(super) fn usage_of(drawn: &Prepared) -> Usage {
     drawn.harness().watcher().map(Watcher::usage).unwrap_or_default()
 }
 
@@ -191,7 +190,7 @@ pub(super) fn kind_of(Record { failure, result, .. }: &Record<RunResult>) -> Opt
 }
 
 /// Returns why a run has failed. If a second run has differed, that is the only reliable finding.
-pub(super) fn failure_of(drawn: &dyn Runnable, finished: &Finished) -> Option<Failure> {
+pub(super) fn failure_of(drawn: &Prepared, finished: &Finished) -> Option<Failure> {
     match &finished.twice {
         Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), phrase!("{}", difference.sentence()))),
         Some(Twice::Same | Twice::Interrupted) | None => Reason::of(&finished.summary, &drawn.scenario().file.expect),

@@ -9,6 +9,7 @@ use super::rounds::{Rounds, Stop};
 use super::strategy::Overlap;
 use rayon::Yield;
 use splitbrain_core::node::Stream;
+use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -58,7 +59,7 @@ impl Task {
             end.fetch_min(self.number + 1, Relaxed);
         }
         // An interrupt may have cut the run short.
-        self.record = Some(record).filter(|_| !stop.interrupted.load(Relaxed));
+        self.record = Some(record).filter(|_| !interrupt::is_set());
     }
 }
 
@@ -68,7 +69,7 @@ impl Rounds<'_> {
         overlap: Overlap,
         (mut seeds, draws): (impl Iterator<Item = u64>, Stream),
         journal: &mut Journal,
-        progress: &mut dyn FnMut(&Hunt<'static>),
+        progress: &mut dyn FnMut(&Hunt),
     ) {
         let ((sender, answers), end, stop) = (channel(), &AtomicU64::new(u64::MAX), self.stop);
         let (size, mut rounds, mut open) = (self.strategy.round_size(), 0.., VecDeque::<Open>::new());

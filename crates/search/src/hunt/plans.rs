@@ -11,7 +11,7 @@ use splitbrain_core::node::{Nanos, Purpose, Stream};
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{DEAD_NODE, EPISODES, Runnable, Scenario, WALK, full_path};
+use splitbrain_scenario::{DEAD_NODE, EPISODES, Prepared, Scenario, WALK, full_path};
 
 /// The plans of a round.
 #[derive(Clone, Copy)]
@@ -132,7 +132,7 @@ pub(super) fn quiet_pause(swarm: &Swarm) -> Option<Nanos> {
 }
 
 impl Strategy for Plans<'_> {
-    fn begin(&self) -> Hunt<'static> {
+    fn begin(&self) -> Hunt {
         Hunt { exercised: Exercised::new(&swarms(self.candidates)), ..Hunt::new(self.candidates.len()) }
     }
 
@@ -148,7 +148,7 @@ impl Strategy for Plans<'_> {
         seeds.iter().map(|seed| self.job(*seed)).collect()
     }
 
-    fn draw(&self, job: &Job) -> Box<dyn Runnable> {
+    fn draw(&self, job: &Job) -> Box<Prepared> {
         job.draw(self.candidates)
     }
 

@@ -6,10 +6,11 @@ use super::strategy::{Overlap, Strategy};
 use super::{FailureKind, Hunt};
 use rayon::prelude::*;
 use splitbrain_core::node::{Purpose, Stream};
+use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::SeedRange;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// When a hunt ends before its last seed.
 #[derive(Clone, Copy)]
@@ -20,15 +21,13 @@ pub struct Stop<'a> {
     pub known: &'a [FailureKind],
     /// Tells whether the time of the user is over. That decides how many seeds run, but never what they do.
     pub is_late: &'a (dyn Fn() -> bool + Sync),
-    /// Ends the hunt once it is set.
-    pub interrupted: &'a AtomicBool,
 }
 
 impl Stop<'_> {
     /// Returns whether the hunt has ended before the run with this number. Even the shortest time allows one run,
     /// because a hunt without any would pass.
     pub(super) fn precedes(&self, number: u64) -> bool {
-        number > 0 && (self.is_late)() || self.interrupted.load(Relaxed)
+        number > 0 && (self.is_late)() || interrupt::is_set()
     }
 
     pub(super) fn follows(&self, record: &Record<RunResult>) -> bool {
@@ -40,7 +39,7 @@ impl Stop<'_> {
 pub(super) struct Rounds<'a> {
     pub(super) strategy: &'a mut dyn Strategy,
     pub(super) stop: Stop<'a>,
-    pub(super) hunt: Hunt<'static>,
+    pub(super) hunt: Hunt,
 }
 
 impl<'a> Rounds<'a> {
@@ -54,8 +53,8 @@ impl<'a> Rounds<'a> {
         seeds: SeedRange,
         overlap: Option<Overlap>,
         journal: &mut Journal,
-        progress: &mut dyn FnMut(&Hunt<'static>),
-    ) -> Hunt<'static> {
+        progress: &mut dyn FnMut(&Hunt),
+    ) -> Hunt {
         let draws = Stream::new(seeds.first, Purpose::Swarm, u64::from(journal.shard().number - 1));
         let mut remaining = journal.own(seeds);
         if let Some(overlap) = overlap {
@@ -86,8 +85,8 @@ impl<'a> Rounds<'a> {
     }
 
     /// Adds all recorded runs in the order of their seeds, and runs nothing.
-    pub fn merge(mut self, journal: &mut Journal) -> Hunt<'static> {
-        while let Some(seed) = journal.next_recorded().filter(|_| !self.stop.interrupted.load(Relaxed)) {
+    pub fn merge(mut self, journal: &mut Journal) -> Hunt {
+        while let Some(seed) = journal.next_recorded().filter(|_| !interrupt::is_set()) {
             if let Some(record) = self.recorded(journal, seed) {
                 self.hunt.add(self.strategy, seed, record);
             }
@@ -163,7 +162,7 @@ impl<'a> Rounds<'a> {
                 last.fetch_min(index, Relaxed);
             }
             // An interrupt may have cut the run short.
-            if !stop.interrupted.load(Relaxed) {
+            if !interrupt::is_set() {
                 assert!(results[index].set(record).is_ok(), "each job runs once");
             }
         });

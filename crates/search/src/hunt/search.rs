@@ -7,9 +7,9 @@ use super::servers::{Aim, Servers};
 use super::strategy::Strategy;
 use super::{Candidate, Covered, Found, Hunt};
 use rayon::prelude::*;
+use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Shard};
 use splitbrain_scenario::{Seed, SeedRange};
-use std::sync::atomic::Ordering::Relaxed;
 
 /// All that a hunt depends on, except its seeds.
 pub struct Search<'a> {
@@ -27,32 +27,22 @@ pub struct Search<'a> {
 
 impl Search<'_> {
     /// Runs the seeds of a journal. A shard of a hunt for servers adapts only to its own runs.
-    pub fn run(
-        &self,
-        seeds: SeedRange,
-        journal: &mut Journal,
-        progress: &mut dyn FnMut(&Hunt<'static>),
-    ) -> Hunt<'static> {
+    pub fn run(&self, seeds: SeedRange, journal: &mut Journal, progress: &mut dyn FnMut(&Hunt)) -> Hunt {
         let Some(roles) = self.servers else { return self.run_plans(seeds, journal, progress) };
         let mut strategy = Servers::new(self, roles, journal.shard());
         let hunt = Rounds::new(&mut strategy, self.stop).run(seeds, None, journal, progress);
         self.conclude(hunt, &strategy, is_whole(journal))
     }
 
-    /// The site calls only this, and so does without the code for servers.
-    pub(super) fn run_plans(
-        &self,
-        seeds: SeedRange,
-        journal: &mut Journal,
-        progress: &mut dyn FnMut(&Hunt<'static>),
-    ) -> Hunt<'static> {
+    /// Runs the seeds of a hunt without servers. The site calls only this, and so does without their code.
+    pub fn run_plans(&self, seeds: SeedRange, journal: &mut Journal, progress: &mut dyn FnMut(&Hunt)) -> Hunt {
         let (mut strategy, overlap) = (Plans::new(self.candidates, seeds.first), Plans::overlap(self.candidates));
         let hunt = Rounds::new(&mut strategy, self.stop).run(seeds, Some(overlap), journal, progress);
         self.conclude(hunt, &strategy, is_whole(journal))
     }
 
     /// Makes only the run of one seed, as it is in a hunt that begins with the `first` one.
-    pub fn repeat(&self, first: u64, seed: u64) -> Hunt<'static> {
+    pub fn repeat(&self, first: u64, seed: u64) -> Hunt {
         let mut strategy = Plans::new(self.candidates, first);
         let (mut hunt, record) = (strategy.begin(), strategy.job(seed).run(self.candidates));
         hunt.add(&mut strategy, seed, record);
@@ -60,7 +50,7 @@ impl Search<'_> {
     }
 
     /// Combines the recorded runs of all shards into one hunt.
-    pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
+    pub fn merge(&self, journal: &mut Journal) -> Hunt {
         let mut strategy: Box<dyn Strategy> = match self.servers {
             Some(roles) => Box::new(Servers::new(self, roles, Shard::WHOLE)),
             None => Box::new(Plans::new(self.candidates, 0)),
@@ -72,7 +62,7 @@ impl Search<'_> {
     }
 
     /// Finds out which features have never acted, unless runs are missing or there is a new failure to report.
-    fn conclude(&self, mut hunt: Hunt<'static>, strategy: &dyn Strategy, is_whole: bool) -> Hunt<'static> {
+    fn conclude(&self, mut hunt: Hunt, strategy: &dyn Strategy, is_whole: bool) -> Hunt {
         hunt.covered = self.earlier.map(|earlier| Covered {
             hunts: earlier.hunts.saturating_add(1),
             seeds: earlier.seeds.saturating_add(hunt.count),
@@ -82,7 +72,7 @@ impl Search<'_> {
         strategy.conclude(&mut hunt);
 
         let is_known = |found: &Found| self.stop.known.iter().any(|known| known.accounts_for(&found.kind()));
-        if is_whole && self.aim.is_none() && hunt.found.iter().all(is_known) && !self.stop.interrupted.load(Relaxed) {
+        if is_whole && self.aim.is_none() && hunt.found.iter().all(is_known) && !interrupt::is_set() {
             let swarms = swarms(self.candidates);
             hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
             // Every run of a script uses its `start`, but the shards of earlier releases do not say so.
@@ -92,7 +82,7 @@ impl Search<'_> {
                 hunt.review = watcher.review(&hunt.usage, plain.scenario().file.nodes);
             }
         }
-        hunt.is_interrupted = self.stop.interrupted.load(Relaxed);
+        hunt.is_interrupted = interrupt::is_set();
         hunt
     }
 }

@@ -45,7 +45,7 @@ use serde_json::json;
 use splitbrain_core::node::{Nanos, SortedSet, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_results::{Record, Shard};
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use steps::Step;
@@ -177,7 +177,7 @@ impl<'a> Servers<'a> {
         }
     }
 
-    fn update_figures(&self, hunt: &mut Hunt<'static>) {
+    fn update_figures(&self, hunt: &mut Hunt) {
         hunt.places = self.roles.has_failpoints.then(|| self.corpus.count(&self.cluster));
         hunt.nearby =
             self.aim.map(|aim| aim.focus.assess(&self.corpus, &self.cluster, hunt.nearby.take().unwrap_or_default()));
@@ -198,7 +198,7 @@ impl<'a> Servers<'a> {
 
 impl Strategy for Servers<'_> {
     /// Tracks no features. Those of servers are faults, which the disturbances have anyway.
-    fn begin(&self) -> Hunt<'static> {
+    fn begin(&self) -> Hunt {
         let ForServers { short, own, .. } = self.roles;
         let is_skipped = |plan: &usize| *plan != short && Some(*plan) != own && !self.plans.contains(plan);
 
@@ -258,7 +258,7 @@ impl Strategy for Servers<'_> {
         jobs
     }
 
-    fn draw(&self, job: &Job) -> Box<dyn Runnable> {
+    fn draw(&self, job: &Job) -> Box<Prepared> {
         let swarm = &self.candidates[job.plan].swarm;
         let mut needed = job.mutation.as_ref().map(|mutation| mutation.overrides(swarm.declared())).unwrap_or_default();
         needed.extend(job.boot_seed.map(|seed| format!("config.boot_seed={seed}")));
@@ -279,7 +279,7 @@ impl Strategy for Servers<'_> {
         self.execute(job, number, hunt)
     }
 
-    fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt<'static>) {
+    fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt) {
         // The results of older versions have no coverage.
         let RunResult { job, coverage: Some(coverage), .. } = &record.result else { return };
         self.untried.retain(|steps| !coverage.episodes.contains(steps));
@@ -301,7 +301,7 @@ impl Strategy for Servers<'_> {
         }
     }
 
-    fn conclude(&self, hunt: &mut Hunt<'static>) {
+    fn conclude(&self, hunt: &mut Hunt) {
         hunt.changed_by_snapshot = self.changed_by_snapshot.get().copied();
         hunt.never_hit = self.corpus.never_hit();
         hunt.cold_starts = self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).iter().cloned().collect();
@@ -319,7 +319,7 @@ impl Strategy for Servers<'_> {
 
 /// Returns the failures that end so many runs that others may stay hidden. A loss that needs its place or a file
 /// hides nothing, and its check must stay: most bugs show as losses.
-fn frequent_failures<'h>(hunt: &'h Hunt) -> impl Iterator<Item = &'h Found<'h>> {
+fn frequent_failures<'h>(hunt: &'h Hunt) -> impl Iterator<Item = &'h Found> {
     let least = (hunt.count / FREQUENT_ONE_IN).max(FREQUENT_MIN);
     let may_hide = |found: &&Found| {
         let is_anywhere = found.cause.as_ref().is_none_or(|cause| cause.site.is_none() && cause.files.is_empty());

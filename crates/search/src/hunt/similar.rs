@@ -11,7 +11,7 @@ use serde_json::Value;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::interrupt;
 use splitbrain_scenario::exercised::quiet_clients;
-use splitbrain_scenario::{Runnable, ScenarioFile};
+use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 
 /// The number of runs of a round.
 const ROUND: u64 = 16;
@@ -41,7 +41,7 @@ const LONG: u64 = 3_000;
 /// A scenario with a seed from which it fails.
 pub struct Similar {
     /// The scenario.
-    pub drawn: Box<dyn Runnable>,
+    pub drawn: Box<Prepared>,
     /// The seed.
     pub seed: u64,
 }
@@ -102,7 +102,7 @@ pub fn failure_of_check(candidates: &[Candidate], found: &Found, check: &str) ->
 /// Draws runs, and cuts them off ever later.
 struct Search<'a> {
     candidates: &'a [Candidate],
-    found: &'a Found<'a>,
+    found: &'a Found,
     /// The overrides that make a run plain, if that is wanted.
     plain: Option<Vec<String>>,
     events_max: u64,
@@ -145,13 +145,13 @@ impl Search<'_> {
 
     fn try_turn(&self, turn: u64, events: u64) -> Option<Run> {
         let drawn = self.draw(turn, Some(events))?;
-        let summary = drawn.run(self.seed(turn), false).summary;
+        let summary = drawn.run(self.seed(turn), RunOptions::default()).summary;
         let reason = Reason::of(&summary, &drawn.scenario().file.expect);
         Some(Run { turn, is_same: reason.is_some_and(|(reason, _)| (self.is_same)(&reason)), summary })
     }
 
     /// Every second run has the plan that has found the failure, and the others take turns.
-    fn draw(&self, turn: u64, events: Option<u64>) -> Option<Box<dyn Runnable>> {
+    fn draw(&self, turn: u64, events: Option<u64>) -> Option<Box<Prepared>> {
         let own = self.found.by_plan.iter().position(|seeds| *seeds > 0).filter(|_| turn.is_multiple_of(2));
         let swarm = &self.candidates[own.unwrap_or((turn / 2) as usize % self.candidates.len())].swarm;
 

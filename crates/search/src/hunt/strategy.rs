@@ -4,7 +4,7 @@ use super::job::{Job, RunResult};
 use super::{Candidate, Hunt};
 use splitbrain_core::node::Stream;
 use splitbrain_results::Record;
-use splitbrain_scenario::Runnable;
+use splitbrain_scenario::Prepared;
 
 /// The rarity of something that a single run has reached. It is large, so that integers can hold its fractions.
 const RAREST: u64 = 1 << 20;
@@ -21,7 +21,7 @@ pub(super) struct Overlap<'a> {
 /// a hunt can resume from its recorded results.
 pub(super) trait Strategy: Sync {
     /// Returns the hunt before its first run.
-    fn begin(&self) -> Hunt<'static>;
+    fn begin(&self) -> Hunt;
 
     /// Returns the name of the plan with this index.
     fn plan(&self, index: usize) -> &str;
@@ -38,16 +38,16 @@ pub(super) trait Strategy: Sync {
     fn choose(&mut self, round: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job>;
 
     /// Returns the scenario of a job.
-    fn draw(&self, job: &Job) -> Box<dyn Runnable>;
+    fn draw(&self, job: &Job) -> Box<Prepared>;
 
     /// Runs a job, on any thread. `number` counts the runs of the hunt from 0.
     fn run(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult>;
 
     /// Sees each result in the order of the seeds, and updates the figures that only this strategy knows.
-    fn learn(&mut self, _record: &Record<RunResult>, _hunt: &mut Hunt<'static>) {}
+    fn learn(&mut self, _record: &Record<RunResult>, _hunt: &mut Hunt) {}
 
     /// Adds what only the final report needs.
-    fn conclude(&self, _hunt: &mut Hunt<'static>) {}
+    fn conclude(&self, _hunt: &mut Hunt) {}
 }
 
 /// Returns how rare something is that `count` runs have reached, in parts of [`RAREST`].

@@ -14,7 +14,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{Detour, RunOptions, Runnable};
+use splitbrain_scenario::{Detour, Prepared, RunOptions};
 use std::rc::Rc;
 
 /// The lengths of a new walk, in units of its pace.
@@ -48,7 +48,7 @@ struct Place {
 }
 
 struct Walk {
-    cluster: Rc<dyn Runnable>,
+    cluster: Rc<Prepared>,
     seed: u64,
     detour: Detour,
 }
@@ -64,7 +64,7 @@ struct Search<'a> {
     fresh: u64,
     latest: Option<Rc<Walk>>,
     /// The clusters of a script, which know what their runs have used.
-    watched: Vec<Rc<dyn Runnable>>,
+    watched: Vec<Rc<Prepared>>,
 }
 
 /// Walks until a run does not pass, or until so many steps are spent. Returns the result of the last walk.
@@ -94,7 +94,7 @@ pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<
             if returns && !search.places.is_empty() { search.return_to_rare_place() } else { search.begin_anew() };
 
         let options = RunOptions { detour: Some(walk.detour.clone()), ..RunOptions::default() };
-        let finished = walk.cluster.run_with(walk.seed, options);
+        let finished = walk.cluster.run(walk.seed, options);
         spent += SET_UP + finished.summary.last_step();
         acted.extend(finished.summary.bugs.iter().filter(|bug| bug.acted > 0).map(|bug| bug.bug.clone()));
         acted.dedup();
@@ -123,7 +123,7 @@ impl Search<'_> {
             Some(latest) if !self.fresh.is_multiple_of(WALKS_PER_CLUSTER) => (latest.cluster.clone(), latest.seed),
             Some(_) | None => {
                 let seed = self.seed.wrapping_mul(CLUSTERS_MAX).wrapping_add(self.fresh / WALKS_PER_CLUSTER);
-                let cluster: Rc<dyn Runnable> = self.candidate.swarm.draw(seed).into();
+                let cluster: Rc<Prepared> = self.candidate.swarm.draw(seed).into();
                 self.watched.extend(cluster.harness().watcher().map(|_| cluster.clone()));
                 (cluster, seed)
             }
@@ -156,7 +156,7 @@ impl Search<'_> {
     /// Returns a walk that draws anew `from` a time, and ends at about `length`.
     fn walk(
         &mut self,
-        cluster: Rc<dyn Runnable>,
+        cluster: Rc<Prepared>,
         seed: u64,
         mut redraw: Vec<Redraw>,
         (from, length): (Nanos, Nanos),
@@ -185,7 +185,7 @@ fn may_shorten(swarm: &Swarm) -> bool {
     swarm.plain_with(&[&swarm.declared().overrides[..], &[shortest]].concat()).is_some()
 }
 
-fn pace_of(cluster: &dyn Runnable) -> Nanos {
+fn pace_of(cluster: &Prepared) -> Nanos {
     let mut kinds = cluster.scenario().file.faults.iter().map(|fault| &fault.kind);
     let pace = kinds.find_map(|kind| if let Kind::Walk(walk) = kind { Some(walk.pace) } else { None });
     pace.unwrap_or_else(|| cluster.base_timeout())

@@ -5,7 +5,6 @@ use crate::hunt::{Aim, Candidate, Cause, FailureKind, Focus, ForServers, Hunt, S
 use serde_json::json;
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_engine::faults::declared::{Fault, Kind};
-use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_results::Journal;
 use splitbrain_scenario::{RunOptions, Scenario, SeedRange};
@@ -30,7 +29,7 @@ impl Stored<'_> {
     }
 
     fn observe(&self) -> Observed {
-        self.ready.run_with(self.seed, RunOptions { places: true, ..RunOptions::default() }).observations.places
+        self.ready.run(self.seed, RunOptions { places: true, ..RunOptions::default() }).observations.places
     }
 
     /// Goes on with a hunt near the failure, with this many seeds or else until it has done enough.
@@ -51,8 +50,7 @@ impl Stored<'_> {
 
         let first = self.seed.wrapping_add(1).min(u64::MAX / 2);
         let seeds = SeedRange { first, last: first.saturating_add(seeds.unwrap_or(budget.seeds_max) - 1) };
-        let stop =
-            Stop { at_first_failure: false, known: around.known, is_late: &|| false, interrupted: interrupt::flag() };
+        let stop = Stop { at_first_failure: false, known: around.known, is_late: &|| false };
         let search = Search { candidates: &candidates, servers: Some(roles), earlier: None, aim: Some(&aim), stop };
         let hunt = search.run(seeds, &mut Journal::none(), &mut |hunt| progress(hunt));
 

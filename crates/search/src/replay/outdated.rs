@@ -4,11 +4,11 @@ use super::Hypothesis;
 use crate::hunt::{ForServers, Search, Stop, candidates};
 use crate::shrink::Reason;
 use serde_json::{Value, json};
-use splitbrain_engine::run::{interrupt, schedule};
+use splitbrain_engine::run::schedule;
 use splitbrain_explore::{Limits, Options};
 use splitbrain_registry::Entry;
 use splitbrain_results::Journal;
-use splitbrain_scenario::{Runnable, Scenario, ScenarioError, ScenarioFile, SeedRange, WrittenBy};
+use splitbrain_scenario::{Prepared, RunOptions, Scenario, ScenarioError, ScenarioFile, SeedRange, WrittenBy};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
@@ -34,7 +34,7 @@ pub enum FoundBy {
 /// A run of today's protocol that fails.
 pub struct NewFailure {
     /// Its scenario.
-    pub ready: Arc<dyn Runnable>,
+    pub ready: Arc<Prepared>,
     /// Its seed.
     pub seed: u64,
     /// The check that has failed, or `stalled`.
@@ -50,7 +50,7 @@ pub struct Recovery<'a> {
     entry: &'a Entry,
     stored: &'a Scenario,
     /// The lines that still fit, as a schedule of this version.
-    pub fitting: Arc<dyn Runnable>,
+    pub fitting: Arc<Prepared>,
     /// The failure of the stored check, or else the first one of another check.
     pub failure: Option<NewFailure>,
     /// The number of seeds that a hunt has needed.
@@ -62,9 +62,9 @@ impl<'a> Recovery<'a> {
     ///
     /// # Errors
     /// If these lines are not a valid schedule.
-    pub fn new(entry: &'a Entry, ready: &'a dyn Runnable) -> Result<Self, ScenarioError> {
+    pub fn new(entry: &'a Entry, ready: &'a Prepared) -> Result<Self, ScenarioError> {
         let stored = ready.scenario();
-        let recording = ready.run(0, true).recording.expect("the run was recorded");
+        let recording = ready.run(0, RunOptions::recording(true)).recording.expect("the run was recorded");
         let fitting = with_lines(entry, stored, schedule::of_recording(&recording, stored.file.nodes))?;
         let failure = failure_of(&fitting, FoundBy::Lines);
         Ok(Recovery { entry, stored, fitting, failure, seeds: 0 })
@@ -122,7 +122,7 @@ impl<'a> Recovery<'a> {
         // One mistake can break several checks, so only the stored one ends the hunt.
         let is_found = AtomicBool::new(false);
         let is_late = &|| is_found.load(Relaxed);
-        let stop = Stop { at_first_failure: false, known: &[], is_late, interrupted: interrupt::flag() };
+        let stop = Stop { at_first_failure: false, known: &[], is_late };
         let search = Search { candidates: &candidates, servers, earlier: None, aim: None, stop };
         let hunt = search.run(seeds, &mut Journal::none(), &mut |hunt| {
             is_found.store(hunt.found.iter().any(|found| found.reason.check == check), Relaxed);
@@ -145,7 +145,7 @@ impl<'a> Recovery<'a> {
     }
 }
 
-fn with_lines(entry: &Entry, stored: &Scenario, lines: Vec<String>) -> Result<Arc<dyn Runnable>, ScenarioError> {
+fn with_lines(entry: &Entry, stored: &Scenario, lines: Vec<String>) -> Result<Arc<Prepared>, ScenarioError> {
     let written_by = Some(WrittenBy { version: WrittenBy::own_version().to_owned(), command: None });
     let file = ScenarioFile { schedule: Some(lines), written_by, ..stored.file.clone() };
     Ok(entry.load(read(&json!(file), stored)?)?.into())
@@ -155,7 +155,7 @@ fn read(document: &Value, stored: &Scenario) -> Result<Scenario, ScenarioError> 
     Scenario::parse_with_recovery(&document.to_string(), &stored.origin, &[])
 }
 
-fn failure_of(ready: &Arc<dyn Runnable>, found_by: FoundBy) -> Option<NewFailure> {
-    let (reason, evidence) = Reason::of(&ready.run(0, false).summary, &ready.scenario().file.expect)?;
+fn failure_of(ready: &Arc<Prepared>, found_by: FoundBy) -> Option<NewFailure> {
+    let (reason, evidence) = Reason::of(&ready.run(0, RunOptions::default()).summary, &ready.scenario().file.expect)?;
     Some(NewFailure { ready: ready.clone(), seed: 0, check: reason.check, evidence: evidence.to_string(), found_by })
 }

@@ -6,8 +6,7 @@ use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::schedule::lines_of_steps;
-use splitbrain_scenario::{Finished, Replay, Replayed, Runnable};
-use std::sync::atomic::AtomicBool;
+use splitbrain_scenario::{Finished, Prepared, Replay, Replayed};
 
 /// The steps of a run that suffice for its violation.
 #[derive(Clone, Debug)]
@@ -59,10 +58,9 @@ impl Replay for Pinned<'_> {
 ///
 /// The search plays about `budget` steps at most, and calls `progress` with the number of those that remain.
 pub fn needed_steps(
-    ready: &dyn Runnable,
+    ready: &Prepared,
     (seed, finished): (u64, &Finished),
     budget: u64,
-    interrupted: &AtomicBool,
     progress: &mut dyn FnMut(usize),
 ) -> Option<Needed> {
     let (Ending::Violated(violation), Some(recording)) = (&finished.summary.ending, &finished.recording) else {
@@ -85,7 +83,7 @@ pub fn needed_steps(
             && request.is_none_or(|request| found.evidence.requests().contains(&request))
             && nodes.iter().all(|node| found.evidence.nodes().contains(node))
     };
-    let remaining = shrink_steps(&pinned, &fails, budget, interrupted, progress)?;
+    let remaining = shrink_steps(&pinned, &fails, budget, progress)?;
 
     let alone = replay.play(&remaining.steps, true).recording?;
     let in_whole = remaining.steps.iter().filter_map(|step| lines.get(*step).copied());

@@ -5,10 +5,10 @@ use crate::shrink::settings::{Failure, Load, fails, fails_without_bugs, fresh_st
 use crate::shrink::steps::{Budget, START, Shrinker};
 use crate::shrink::{Reason, first_failure};
 use splitbrain_engine::observe::summary::Summary;
+use splitbrain_engine::run::interrupt;
 use splitbrain_engine::run::schedule::of_recording;
 use splitbrain_scenario::ScenarioFile;
 use std::iter::successors;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The number of steps that may be played to compare one run with others.
 const BRIEF_STEPS: u64 = 80_000;
@@ -79,17 +79,11 @@ struct Search<'s> {
     is_brief: bool,
     /// What each attempt costs besides its steps, in steps.
     overhead: u64,
-    interrupted: &'s AtomicBool,
     progress: &'s mut dyn FnMut(Phase),
 }
 
 /// Returns the shortest schedule that was found for a failure, or `None` if no schedule repeats it.
-pub fn smallest_schedule(
-    load: &Load,
-    failure: &Failure,
-    interrupted: &AtomicBool,
-    progress: &mut dyn FnMut(Phase),
-) -> Option<Schedule> {
+pub fn smallest_schedule(load: &Load, failure: &Failure, progress: &mut dyn FnMut(Phase)) -> Option<Schedule> {
     let (needs_bugs, kind) = (!fails_without_bugs(load, failure), failure.kind());
     let mut search = Search {
         load,
@@ -99,7 +93,6 @@ pub fn smallest_schedule(
         budget: 0,
         is_brief: true,
         overhead: START,
-        interrupted,
         progress,
     };
     if !kind.is_cheap_to_repeat {
@@ -167,7 +160,7 @@ impl Search<'_> {
             }
             let needed = best.all_needed.then_some(&best.failure.file);
             let report = &mut |found: &Failure| (self.progress)(Phase::Seeds(found.steps as usize));
-            let starts = fresh_starts(self.load, (failure, needed), patience, self.interrupted, report);
+            let starts = fresh_starts(self.load, (failure, needed), patience, report);
             for start in starts {
                 let other = self.shrink(&cut_off(self.load, &start, self.needs_bugs), BRIEF_STEPS, Effort::Most);
                 let other = other.filter(|other| !(self.needs_bugs && fails_without_bugs(self.load, &other.failure)));
@@ -205,7 +198,7 @@ impl Search<'_> {
     }
 
     fn is_stopped(&self) -> bool {
-        self.budget == 0 || self.interrupted.load(Ordering::Relaxed)
+        self.budget == 0 || interrupt::is_set()
     }
 
     fn remove_steps(&mut self, failure: &Failure, effort: Effort) -> Option<Schedule> {
@@ -226,7 +219,7 @@ impl Search<'_> {
             let mut progress = |left| (self.progress)(Phase::Steps(left));
             let budget = Budget { steps: self.budget, overhead: self.overhead };
 
-            let mut shrinker = Shrinker::start(&*replay, &fails, budget, self.interrupted, &mut progress)?;
+            let mut shrinker = Shrinker::start(&*replay, &fails, budget, &mut progress)?;
             match effort {
                 Effort::All => shrinker.remove_rest(),
                 Effort::Most => shrinker.remove_most(),

@@ -9,11 +9,12 @@ use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::config::Order;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::{BEYOND_BUDGET, Summary};
-use splitbrain_scenario::{NodeKind, Runnable, ScenarioFile, Seed};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use splitbrain_engine::run::interrupt;
+use splitbrain_scenario::{NodeKind, Prepared, RunOptions, ScenarioFile, Seed};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Prepares a scenario. Returns `None` if it is invalid, for example because a fault names a removed node.
-pub type Load<'l> = dyn Fn(&ScenarioFile) -> Option<Box<dyn Runnable>> + Sync + 'l;
+pub type Load<'l> = dyn Fn(&ScenarioFile) -> Option<Box<Prepared>> + Sync + 'l;
 
 /// A scenario with a seed from which it fails.
 #[derive(Clone, Debug)]
@@ -38,11 +39,11 @@ pub struct Failure {
 
 impl Failure {
     /// Runs the scenario from `seed`. Returns `None` if it does not fail.
-    fn of(file: &ScenarioFile, seed: u64, ready: &dyn Runnable) -> Option<Self> {
-        Failure::in_summary(file, seed, ready, &ready.run(seed, false).summary)
+    fn of(file: &ScenarioFile, seed: u64, ready: &Prepared) -> Option<Self> {
+        Failure::in_summary(file, seed, ready, &ready.run(seed, RunOptions::default()).summary)
     }
 
-    fn in_summary(file: &ScenarioFile, seed: u64, ready: &dyn Runnable, summary: &Summary) -> Option<Self> {
+    fn in_summary(file: &ScenarioFile, seed: u64, ready: &Prepared, summary: &Summary) -> Option<Self> {
         let (reason, evidence) = Reason::of(summary, &file.expect)?;
         let seed = file.schedule.is_none().then_some(Seed(seed));
         let file = ScenarioFile { seed, seeds: None, ..file.clone() };
@@ -114,15 +115,10 @@ pub fn first_failure(load: &Load, file: &ScenarioFile, seed: u64) -> Option<Fail
 
 /// Simplifies the scenario as long as it fails for the same reason. Calls `progress` after each simplification. After
 /// an interrupt, returns the simplest scenario so far.
-pub fn shrink_settings(
-    load: &Load,
-    failure: Failure,
-    interrupted: &AtomicBool,
-    mut progress: impl FnMut(&Failure),
-) -> Failure {
+pub fn shrink_settings(load: &Load, failure: Failure, mut progress: impl FnMut(&Failure)) -> Failure {
     let budget =
         Budget { in_all: SETTINGS_STEPS + RUNS_MIN * failure.steps, for_seeds: OTHER_STEPS, seeds_min: SEEDS_MIN };
-    let mut attempts = Attempts::new(load, &failure, budget, interrupted);
+    let mut attempts = Attempts::new(load, &failure, budget);
     attempts.has_control = attempts.needs_bugs && !is_usual_without_bugs(load, &failure);
     attempts.simplify(failure, &CHANGES, &mut progress)
 }
@@ -133,7 +129,6 @@ pub(super) fn fresh_starts(
     load: &Load,
     (failure, needed): (&Failure, Option<&ScenarioFile>),
     patience: u64,
-    interrupted: &AtomicBool,
     progress: &mut dyn FnMut(&Failure),
 ) -> Vec<Failure> {
     // Only shorter runs are of interest, and one that passes would go on far longer. But some checks need the end.
@@ -148,7 +143,7 @@ pub(super) fn fresh_starts(
     let load: &Load = if may_cut_off { &cut_off } else { load };
 
     let budget = Budget { in_all: patience * FRESH_STEPS, for_seeds: patience * OTHER_STEPS / 2, seeds_min: 0 };
-    let mut attempts = Attempts::new(load, failure, budget, interrupted);
+    let mut attempts = Attempts::new(load, failure, budget);
     let plainer =
         variants(failure, needed, |file, needed| file.config.retain(|key, _| needed.config.contains_key(key)));
     let start = attempts.first_failing(plainer, failure).unwrap_or_else(|| failure.clone());
@@ -167,13 +162,14 @@ pub(super) fn fresh_starts(
 
 /// Replaces faults that depend on chance or react to events by what they have done in this run: faults at fixed times,
 /// on certain nodes. Then removes those that are not needed. Returns the same failure if too many remain.
-pub fn freeze_faults(load: &Load, failure: Failure, interrupted: &AtomicBool) -> Failure {
+pub fn freeze_faults(load: &Load, failure: Failure) -> Failure {
     let needs_bugs = !fails_without_bugs(load, &failure);
-    let recorded = load(&failure.file).and_then(|ready| ready.run(failure.seed(), true).recording);
+    let recorded =
+        load(&failure.file).and_then(|ready| ready.run(failure.seed(), RunOptions::recording(true)).recording);
     let Some(recording) = recorded else { return failure };
     let file = ScenarioFile { faults: recording.faults, ..failure.file.clone() };
     let Some(mut frozen) = fails(load, &file, &failure, needs_bugs) else { return failure };
-    let mut attempts = (0..SETTINGS_STEPS / frozen.steps.max(1)).take_while(|_| !interrupted.load(Ordering::Relaxed));
+    let mut attempts = (0..SETTINGS_STEPS / frozen.steps.max(1)).take_while(|_| !interrupt::is_set());
     loop {
         let simpler = fewer_faults(&frozen).into_iter().filter(|file| *file != frozen.file).zip(&mut attempts);
         let Some(found) = simpler.into_iter().find_map(|(file, _)| fails(load, &file, &frozen, needs_bugs)) else {
@@ -203,14 +199,13 @@ struct Attempts<'a> {
     /// Whether a scenario must also pass from some other seeds without the planted bugs.
     has_control: bool,
     budget: Budget,
-    interrupted: &'a AtomicBool,
     rejected: Vec<ScenarioFile>,
 }
 
 impl<'a> Attempts<'a> {
-    fn new(load: &'a Load<'a>, failure: &Failure, budget: Budget, interrupted: &'a AtomicBool) -> Self {
+    fn new(load: &'a Load<'a>, failure: &Failure, budget: Budget) -> Self {
         let needs_bugs = !fails_without_bugs(load, failure);
-        Attempts { load, needs_bugs, has_control: false, budget, interrupted, rejected: Vec::new() }
+        Attempts { load, needs_bugs, has_control: false, budget, rejected: Vec::new() }
     }
 
     fn simplify(&mut self, mut best: Failure, changes: &[Change], progress: &mut dyn FnMut(&Failure)) -> Failure {
@@ -234,7 +229,7 @@ impl<'a> Attempts<'a> {
         files.retain(|file| *file != before.file && !self.rejected.contains(file));
         let shares = files.len() as u64;
         files.into_iter().find_map(|file| {
-            let may_go_on = self.budget.in_all > 0 && !self.interrupted.load(Ordering::Relaxed);
+            let may_go_on = self.budget.in_all > 0 && !interrupt::is_set();
             let found = may_go_on.then(|| self.attempt(&file, before, shares))?;
             self.rejected.extend(found.is_none().then_some(file));
             found
@@ -247,7 +242,7 @@ impl<'a> Attempts<'a> {
         let is_same = |found: &Failure| is_same_failure(load, found, before, needs_bugs);
 
         // A run that passes goes on to its end, so it can cost far more than the failure.
-        let summary = ready.run(before.seed(), false).summary;
+        let summary = ready.run(before.seed(), RunOptions::default()).summary;
         let (cost, mut runs) = (summary.last_step(), 1);
         let found = Failure::in_summary(file, before.seed(), &*ready, &summary).filter(is_same).or_else(|| {
             let Budget { in_all, for_seeds, seeds_min } = self.budget;
@@ -281,7 +276,7 @@ fn exceeds_disk_budget(load: &Load, failure: &Failure) -> bool {
     if !failure.file.faults.iter().any(Fault::damages_named_disks) {
         return false;
     }
-    let summary = load(&failure.file).map(|ready| ready.run(failure.seed(), false).summary);
+    let summary = load(&failure.file).map(|ready| ready.run(failure.seed(), RunOptions::default()).summary);
     summary.is_some_and(|summary| summary.counted.iter().any(|(name, _)| *name == BEYOND_BUDGET))
 }
 
@@ -310,7 +305,7 @@ pub(super) fn same_failures(
     budget: &mut u64,
 ) -> Option<(u64, u64)> {
     let ready = load(file).filter(|_| *budget > 0)?;
-    let cost = ready.run(0, false).summary.last_step();
+    let cost = ready.run(0, RunOptions::default()).summary.last_step();
     let seeds = seeds_within(before, OTHER_STEPS, cost).max(PART_SEEDS_MIN);
 
     *budget = budget.saturating_sub(cost);

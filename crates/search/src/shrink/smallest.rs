@@ -2,7 +2,6 @@
 
 use super::stall::steps_into_stall;
 use crate::shrink::{Failure, Load, Phase, Schedule, freeze_faults, shrink_settings, shrink_timed, smallest_schedule};
-use std::sync::atomic::AtomicBool;
 
 /// The smallest form of a failure.
 pub enum Form {
@@ -26,21 +25,15 @@ pub enum Stage<'f> {
 }
 
 /// Shrinks a failure. It becomes a schedule only `by_steps`. An interrupt ends the search with its best result.
-pub fn smallest_form(
-    load: &Load,
-    start: Failure,
-    by_steps: bool,
-    interrupted: &AtomicBool,
-    progress: &mut dyn FnMut(Stage),
-) -> Form {
+pub fn smallest_form(load: &Load, start: Failure, by_steps: bool, progress: &mut dyn FnMut(Stage)) -> Form {
     if start.file.schedule.is_none() && load(&start.file).is_some_and(|ready| ready.kind().shrinks_by_time) {
-        return Form::Timeline(shrink_timed(load, start, interrupted, &mut |found| progress(Stage::Timeline(found))));
+        return Form::Timeline(shrink_timed(load, start, &mut |found| progress(Stage::Timeline(found))));
     }
 
     let is_stall = start.reason.is_stall();
     let as_schedule = |found: &Failure, progress: &mut dyn FnMut(Stage)| {
         let search = if is_stall { steps_into_stall } else { smallest_schedule };
-        by_steps.then(|| search(load, found, interrupted, &mut |phase| progress(Stage::Steps(phase))))?
+        by_steps.then(|| search(load, found, &mut |phase| progress(Stage::Steps(phase))))?
     };
     if let Some(schedule) = as_schedule(&start, progress) {
         return Form::Steps(schedule);
@@ -48,8 +41,8 @@ pub fn smallest_form(
 
     let simple = match start.file.schedule {
         Some(_) => start,
-        None => shrink_settings(load, start, interrupted, |found| progress(Stage::Scenario(found))),
+        None => shrink_settings(load, start, |found| progress(Stage::Scenario(found))),
     };
     // The simpler run may no longer depend on time.
-    as_schedule(&simple, progress).map_or_else(|| Form::Scenario(freeze_faults(load, simple, interrupted)), Form::Steps)
+    as_schedule(&simple, progress).map_or_else(|| Form::Scenario(freeze_faults(load, simple)), Form::Steps)
 }

@@ -4,19 +4,13 @@ use crate::shrink::{Failure, Load, Phase, Schedule, first_failure, shrink_steps}
 use splitbrain_core::node::actor::{false_property, never_true};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::schedule::of_recording;
-use std::sync::atomic::AtomicBool;
 
 /// The number of steps that attempts may play. Each also has a calm, which this does not count.
 const BUDGET: u64 = 60_000;
 
 /// Returns the shortest schedule that was found from which the nodes do not recover in a calm. Returns `None` if they
 /// need no step for that, or if something else stalls.
-pub(super) fn steps_into_stall(
-    load: &Load,
-    failure: &Failure,
-    interrupted: &AtomicBool,
-    progress: &mut dyn FnMut(Phase),
-) -> Option<Schedule> {
+pub(super) fn steps_into_stall(load: &Load, failure: &Failure, progress: &mut dyn FnMut(Phase)) -> Option<Schedule> {
     let property = false_property(&failure.evidence)?;
     let ready = load(&failure.file).filter(|_| failure.is_design && !failure.shrinks_to_excerpt())?;
     let mut replay = ready.steps(failure.seed()).ok()?;
@@ -29,7 +23,7 @@ pub(super) fn steps_into_stall(
     if stalls(&replay.play(&[], false).summary) {
         return None;
     }
-    let remaining = shrink_steps(&*replay, &stalls, BUDGET, interrupted, &mut |left| progress(Phase::Steps(left)))?;
+    let remaining = shrink_steps(&*replay, &stalls, BUDGET, &mut |left| progress(Phase::Steps(left)))?;
 
     replay.end_in_calm(false);
     let played = replay.play(&remaining.steps, true);

@@ -7,9 +7,9 @@
 use rayon::prelude::*;
 use splitbrain_core::node::RequestId;
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::interrupt;
 use splitbrain_scenario::Replay;
 use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The steps that remain.
 #[derive(Clone, Debug)]
@@ -57,7 +57,6 @@ pub(super) struct Budget {
 pub(super) struct Shrinker<'s> {
     replay: &'s dyn Replay,
     fails: &'s Fails<'s>,
-    interrupted: &'s AtomicBool,
     progress: &'s mut dyn FnMut(usize),
     causes: Vec<Option<usize>>,
     kept: Vec<usize>,
@@ -71,11 +70,10 @@ pub fn shrink_steps(
     replay: &dyn Replay,
     fails: &Fails,
     budget: u64,
-    interrupted: &AtomicBool,
     progress: &mut dyn FnMut(usize),
 ) -> Option<Remaining> {
     let budget = Budget { steps: budget, overhead: START };
-    let mut shrinker = Shrinker::start(replay, fails, budget, interrupted, progress)?;
+    let mut shrinker = Shrinker::start(replay, fails, budget, progress)?;
     shrinker.remove_most();
     shrinker.remove_rest();
     Some(shrinker.remaining())
@@ -87,12 +85,11 @@ impl<'s> Shrinker<'s> {
         replay: &'s dyn Replay,
         fails: &'s Fails<'s>,
         budget: Budget,
-        interrupted: &'s AtomicBool,
         progress: &'s mut dyn FnMut(usize),
     ) -> Option<Self> {
         let whole = replay.play(&(0..replay.count()).collect::<Vec<_>>(), false);
         let kept = fails(&whole.summary).then_some(whole.steps)?;
-        let mut shrinker = Shrinker { replay, fails, interrupted, progress, causes: replay.causes(), kept, budget };
+        let mut shrinker = Shrinker { replay, fails, progress, causes: replay.causes(), kept, budget };
 
         if replay.fails_without_bugs(&shrinker.kept) && !shrinker.finds_need_for_bugs() {
             return None;
@@ -129,7 +126,7 @@ impl<'s> Shrinker<'s> {
     }
 
     fn is_stopped(&self) -> bool {
-        self.budget.steps == 0 || self.interrupted.load(Ordering::Relaxed)
+        self.budget.steps == 0 || interrupt::is_set()
     }
 
     /// Continues with the first of `count` selections that still fails, whichever thread finishes first. Returns its
@@ -346,8 +343,7 @@ mod tests {
     #[test]
     fn exactly_the_needed_steps_remain() {
         let needs = Needs(vec![300, 77]);
-        let never = AtomicBool::new(false);
-        let found = shrink_steps(&needs, &|summary| summary.steps == 1, u64::MAX, &never, &mut |_| {}).unwrap();
+        let found = shrink_steps(&needs, &|summary| summary.steps == 1, u64::MAX, &mut |_| {}).unwrap();
         assert_eq!(found.steps, [0, 1, 2, 4, 9, 18, 19, 37, 38, 75, 77, 150, 300]);
         assert!(found.all_needed);
     }

@@ -9,9 +9,9 @@ use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap, Sorte
 use splitbrain_engine::config::NetworkConfig;
 use splitbrain_engine::faults::declared::{Fault, Kind, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
-use splitbrain_scenario::{ScenarioFile, Seed};
+use splitbrain_engine::run::interrupt;
+use splitbrain_scenario::{RunOptions, ScenarioFile, Seed};
 use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The maximum number of runs. Each can take seconds.
 const RUNS_MAX: usize = 400;
@@ -45,19 +45,13 @@ struct Shrinker<'a> {
     best: Failure,
     runs_commands: bool,
     runs: usize,
-    interrupted: &'a AtomicBool,
     progress: &'a mut dyn FnMut(&Failure),
 }
 
 /// Returns the smallest form of a failure that was found. Calls `progress` after each simplification.
-pub fn shrink_timed(
-    load: &Load,
-    failure: Failure,
-    interrupted: &AtomicBool,
-    progress: &mut dyn FnMut(&Failure),
-) -> Failure {
+pub fn shrink_timed(load: &Load, failure: Failure, progress: &mut dyn FnMut(&Failure)) -> Failure {
     let runs_commands = load(&failure.file).is_some_and(|ready| ready.harness().abilities.runs_commands);
-    let mut shrinker = Shrinker { load, best: failure, runs_commands, runs: 0, interrupted, progress };
+    let mut shrinker = Shrinker { load, best: failure, runs_commands, runs: 0, progress };
     shrinker.freeze();
     shrinker.end_early();
     shrinker.keep_one_late_fault();
@@ -86,9 +80,9 @@ pub fn shrink_timed(
 impl Shrinker<'_> {
     /// Continues with the first of these scenarios that fails for the same reason from its seed, and returns its place.
     fn attempt(&mut self, files: Vec<ScenarioFile>) -> Option<usize> {
-        let (load, best, interrupted) = (self.load, &self.best, self.interrupted);
+        let (load, best) = (self.load, &self.best);
         let fails = |(place, file): (usize, &ScenarioFile)| {
-            let is_new = *file != best.file && !interrupted.load(Ordering::Relaxed);
+            let is_new = *file != best.file && !interrupt::is_set();
             let found = is_new.then(|| first_failure(load, file, file.seed.map_or(0, |Seed(seed)| seed)))??;
             (found.reason == best.reason).then_some((place, found))
         };
@@ -113,7 +107,7 @@ impl Shrinker<'_> {
     }
 
     fn record(&self) -> Option<Recording> {
-        (self.load)(&self.best.file)?.run(self.best.seed(), true).recording
+        (self.load)(&self.best.file)?.run(self.best.seed(), RunOptions::recording(true)).recording
     }
 
     /// Replaces the faults and the workload with what they have done in this run.

@@ -5,10 +5,10 @@ use crate::outcomes::Shown;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::{Ending, FaultCount};
+use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Name, Record};
-use splitbrain_scenario::{Difference, Finished, Seeded, Twice, VerdictKind};
+use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Seeded, Twice, VerdictKind};
 use std::io::Write;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The result of one seed. A file has millions of them, so numbers have no names, and what is empty is left out.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -105,13 +105,13 @@ impl Drop for Named {
 }
 
 /// Runs one seed. Returns `None` after an interrupt, which may have ended the run early.
-pub(super) fn run(ready: &dyn Seeded, seed: u64, twice: bool, interrupted: &AtomicBool) -> Option<Record<SeedResult>> {
-    if interrupted.load(Ordering::Relaxed) {
+pub(super) fn run(ready: &dyn Seeded, seed: u64, repeat: Repeat) -> Option<Record<SeedResult>> {
+    if interrupt::is_set() {
         return None;
     }
     let _named = Named(seed);
-    let finished = if twice { ready.run_twice(seed, false) } else { ready.run(seed, false) };
-    (!interrupted.load(Ordering::Relaxed)).then(|| record(finished))
+    let finished = ready.run(seed, RunOptions { repeat, ..RunOptions::default() });
+    if interrupt::is_set() { None } else { Some(record(finished)) }
 }
 
 fn record(Finished { summary, verdict, twice, observations, .. }: Finished) -> Record<SeedResult> {

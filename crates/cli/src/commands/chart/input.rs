@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 
 /// An experiment to draw.
 pub(crate) struct Input {
-    pub experiment: Experiment<'static>,
+    pub experiment: Experiment,
     /// The name of its files.
     pub stem: String,
     /// The command that draws it alone.

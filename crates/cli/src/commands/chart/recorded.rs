@@ -6,7 +6,6 @@ use crate::shared::campaign::{Part, Seen, Session, Stops, Work};
 use crate::shared::output::Failure;
 use crate::shared::progress::Progress;
 use serde_json::json;
-use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{ControlFinding, Measured, Recorded, Unmeasured};
 use splitbrain_results::Journal;
 use splitbrain_scenario::VerdictKind;
@@ -37,7 +36,7 @@ pub(super) fn work<'w>(inputs: &'w [Input], args: &ChartArgs) -> Work<'w> {
 fn last<'r>(inputs: &'r [Input], journal: &'r mut Journal, jobs: usize) -> Result<(&'r str, Recorded<'r>), Unmeasured> {
     let (Input { experiment, .. }, before) = inputs.split_last().expect("there is an experiment");
     let part = before.iter().map(|input| Recorded::parts(&input.experiment)).sum();
-    Ok((&experiment.id, Recorded::new(experiment, (journal, part), jobs, interrupt::flag())?))
+    Ok((&experiment.id, Recorded::new(experiment, (journal, part), jobs)?))
 }
 
 /// Measures the last of these experiments. `failed` gets the scenario and the seed of a run that stops it.

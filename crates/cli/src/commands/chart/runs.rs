@@ -12,7 +12,7 @@ use std::path::Path;
 pub(super) struct Runs<'e>(Vec<Plot<'e>>);
 
 struct Plot<'e> {
-    experiment: &'e Experiment<'e>,
+    experiment: &'e Experiment,
     index: Destination,
     /// For each point, the file of each seed.
     runs: Vec<Vec<Destination>>,

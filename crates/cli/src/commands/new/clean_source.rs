@@ -5,8 +5,7 @@
 use splitbrain_registry::{Source, SourceFile};
 
 /// The beginnings of the statements that a copy lacks. `splitbrain_core::marks` defines the first.
-const MARKS: [&str; 2] =
-    ["planted!(", "use splitbrain_core::marks"];
+const MARKS: [&str; 2] = ["planted!(", "use splitbrain_core::marks"];
 
 /// The paths of the inner crates, each with the path under which the crate `splitbrain` exports it.
 const PATHS: [(&str, &str); 4] = [

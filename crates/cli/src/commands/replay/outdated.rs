@@ -17,7 +17,7 @@ use splitbrain_report::files::failure::FailureFile;
 use splitbrain_report::files::scenario::text;
 use splitbrain_report::files::smallest::concise;
 use splitbrain_report::text::table::count;
-use splitbrain_scenario::Outdated;
+use splitbrain_scenario::{Outdated, RunOptions};
 use splitbrain_search::replay::{FoundBy, NewFailure, Recovery};
 use splitbrain_search::shrink::Reason;
 use std::path::Path;
@@ -41,7 +41,7 @@ pub(super) fn search<'a>(
     searcher: Searcher,
 ) -> Result<Option<Searched<'a>>, Failure> {
     let Some(version) = opened.scenario.other_version_of_schedule() else { return Ok(None) };
-    let run = opened.ready.run(0, false);
+    let run = opened.ready.run(0, RunOptions::default());
 
     // A failure file names its check outside of its scenario, so its run cannot know what it has lost.
     let failed = Reason::of(&run.summary, &opened.scenario.file.expect).map(|(reason, _)| reason.check);

@@ -11,7 +11,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_report::text::table::count;
-use splitbrain_scenario::{Finished, ScenarioFile, VerdictKind};
+use splitbrain_scenario::{Finished, RunOptions, ScenarioFile, VerdictKind};
 use splitbrain_search::replay::{Hypothesis, Stored, Surroundings};
 use splitbrain_search::shrink::Reason;
 
@@ -24,7 +24,7 @@ pub(super) fn replay_scenario(
 ) -> Result<Replayed, Failure> {
     let (ready, file) = (&*opened.ready, &opened.scenario.file);
     let seed = chosen_seed(opened, None).unwrap_or_default();
-    let finished = ready.run(seed, false);
+    let finished = ready.run(seed, RunOptions::default());
     playable(&opened.scenario, &finished)?;
 
     if let Some(check) = expected_check(file) {
@@ -45,7 +45,7 @@ pub(super) fn replay_scenario(
     let others = seeds.filter(|_| file.schedule.is_none() && first.answer != Answer::StillFails).unwrap_or(0);
     let news = |step: u64| {
         let seed = seed.wrapping_add(step + 1);
-        let run = ready.run(seed, false);
+        let run = ready.run(seed, RunOptions::default());
         let other = Some(outcome(&run, file)).filter(|it| it.answer == Answer::StillFails)?;
         let details = format!("{}; seed {seed} shows it", other.details);
         Some(Replayed { details, runs: step + 2, digest: first.digest.clone(), ..other })
@@ -84,7 +84,7 @@ fn outcome(run: &Finished, file: &ScenarioFile) -> Replayed {
 /// Answers for a schedule that no longer fails after an edit of its script. A wrong repair can have that effect.
 pub(super) fn after_edit(opened: &Opened, script: &str) -> Option<Replayed> {
     let file = &opened.scenario.file;
-    let run = file.schedule.as_ref().map(|_| opened.ready.run(0, false))?;
+    let run = file.schedule.as_ref().map(|_| opened.ready.run(0, RunOptions::default()))?;
     let what = match &run.summary.ending {
         Ending::Unplayable(line) => format!("the script no longer takes these steps: {}", line.why),
         _ if Reason::of(&run.summary, &file.expect).is_some() => return None,

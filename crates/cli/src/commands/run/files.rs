@@ -6,7 +6,7 @@ use crate::shared::write::{Destination, Format, Kind, claim, outside, write_file
 use serde_json::Value;
 use splitbrain_core::node::NodeId;
 use splitbrain_report::text::{requests, trace};
-use splitbrain_scenario::{Finished, Runnable, Scenario, SeedRange};
+use splitbrain_scenario::{Finished, Prepared, Scenario, SeedRange};
 use std::path::{Path, PathBuf};
 
 pub(super) struct RunFiles {
@@ -23,7 +23,7 @@ pub(super) struct RunFiles {
 
 impl RunFiles {
     /// Checks that the files of any of these seeds can be written. Only the runs decide which seed gets them.
-    pub fn check(out: &Path, ready: &dyn Runnable, seeds: SeedRange) -> Result<(), Failure> {
+    pub fn check(out: &Path, ready: &Prepared, seeds: SeedRange) -> Result<(), Failure> {
         check_id(ready.scenario(), out)?;
         claim(out, Kind::Folder)?;
 
@@ -35,7 +35,7 @@ impl RunFiles {
         Ok(())
     }
 
-    pub fn claim(out: &Path, ready: &dyn Runnable, seed: u64) -> Result<RunFiles, Failure> {
+    pub fn claim(out: &Path, ready: &Prepared, seed: u64) -> Result<RunFiles, Failure> {
         let folder = out.join(&ready.scenario().id).join(seed.to_string());
         let log = |name: &String| claim(folder.join("node-logs").join(format!("{name}.log")), Format::Log);
         Ok(RunFiles {

@@ -3,11 +3,11 @@
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
-use splitbrain_scenario::{Finished, RunOptions, Runnable};
+use splitbrain_scenario::{Finished, Prepared, RunOptions};
 
 /// Adds the number of lost writes to a run, as a chart counts it. That repeats the seed and continues it after its
 /// violation, whereas the story and the trace end there. Returns the history up to the very end if it is longer.
-pub(crate) fn count_losses(ready: &dyn Runnable, seed: u64, finished: &mut Finished) -> Option<Vec<String>> {
+pub(crate) fn count_losses(ready: &Prepared, seed: u64, finished: &mut Finished) -> Option<Vec<String>> {
     let (file, summary) = (&ready.scenario().file, &mut finished.summary);
     let has_all_checks = file.expect.except.is_empty() && file.expect.holds.iter().any(|name| name == "all");
     let is_flawless = summary.ending == Ending::Completed && has_all_checks && summary.disk_losses.is_empty();
@@ -16,7 +16,7 @@ pub(crate) fn count_losses(ready: &dyn Runnable, seed: u64, finished: &mut Finis
         return None;
     }
 
-    let whole = ready.run_with(seed, RunOptions { counts_losses: true, ..RunOptions::default() });
+    let whole = ready.run(seed, RunOptions { counts_losses: true, history: true, ..RunOptions::default() });
     // An interrupted run has counted only a part.
     if interrupt::is_set() {
         return None;

@@ -7,7 +7,7 @@ use crate::shared::signals::listen;
 use crate::shared::workers::workers;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::crash_points::text;
-use splitbrain_scenario::{ScenarioFile, VerdictKind};
+use splitbrain_scenario::{RunOptions, ScenarioFile, VerdictKind};
 use splitbrain_search::crash_points::{crash_at_each, crash_points};
 
 /// Searches the crash points of a scenario, and prints the results. Returns the verdict.
@@ -22,9 +22,9 @@ pub(crate) fn crash_everywhere(opened: &Opened, args: &SweepArgs) -> Result<Verd
     let seeds = args.seeds.unwrap_or_else(|| scenario.file.seeds_to_run());
     let mut worst = VerdictKind::Pass;
     for seed in seeds.all() {
-        let recording = ready.run(seed, true).recording.unwrap_or_default();
+        let recording = ready.run(seed, RunOptions::recording(true)).recording.unwrap_or_default();
         let points = crash_points(&recording, scenario.file.run.length, ready.base_timeout());
-        let crashed = pool.install(|| crash_at_each(&load, &scenario.file, seed, &points, interrupt::flag()));
+        let crashed = pool.install(|| crash_at_each(&load, &scenario.file, seed, &points));
         let (verdict, report) = text(scenario, seed, &points, &crashed);
         print_report(&report)?;
         if verdict.badness() > worst.badness() {

@@ -4,14 +4,14 @@ use crate::args::SweepArgs;
 use crate::shared::campaign::{Part, Stops, Work, input};
 use crate::shared::open::Opened;
 use serde_json::json;
-use splitbrain_scenario::{Runnable, SeedRange};
+use splitbrain_scenario::{Prepared, SeedRange};
 use std::path::Path;
 
 /// A scenario with one combination of the values of `--vary`.
 pub(super) struct Swept<'s> {
     pub opened: Opened<'s>,
     /// The same scenario without faults.
-    pub baseline: Option<Box<dyn Runnable>>,
+    pub baseline: Option<Box<Prepared>>,
     pub path: &'s Path,
     pub set: &'s [String],
     /// The number of scenarios before this one.

@@ -6,7 +6,7 @@ use splitbrain_experiment::Identity;
 use splitbrain_report::files::json::ENGINE;
 use splitbrain_results::jobs::{Job, Nightly};
 use splitbrain_results::{Campaign, Input, Shard, Survey};
-use splitbrain_scenario::{Runnable, Scenario, SeedRange};
+use splitbrain_scenario::{Prepared, Scenario, SeedRange};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -31,7 +31,7 @@ pub(crate) struct Part<'w> {
     pub name: String,
     pub seeds: SeedRange,
     /// What runs. This matters for the programs that it needs.
-    pub ready: Option<&'w dyn Runnable>,
+    pub ready: Option<&'w Prepared>,
     /// The scenario with which `run` repeats a seed, if there is one.
     pub scenario: Option<&'w Scenario>,
 }

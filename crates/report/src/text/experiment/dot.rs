@@ -56,7 +56,7 @@ pub struct Shown {
 /// A plot with everything that it shows.
 pub struct Plot<'a> {
     /// The experiment of this plot.
-    pub experiment: &'a Experiment<'a>,
+    pub experiment: &'a Experiment,
     /// Its samples.
     pub measured: &'a Measured,
     /// Its values, sorted by series, then by x, then by y.
@@ -87,7 +87,7 @@ impl Plot<'_> {
 /// Returns the plots from top to bottom. `numbers` are those of the first, and `hidden` has the indices of the series
 /// that say nothing.
 pub fn plots<'a>(
-    experiment: &'a Experiment<'a>,
+    experiment: &'a Experiment,
     measured: &'a Measured,
     numbers: &[Drawn],
     vacuities: &[Vacuity],

@@ -21,7 +21,7 @@ use splitbrain_core::node::{Digest, Nanos, Purpose, Stream};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::Record;
-use splitbrain_scenario::{Difference, Finished, RunOptions, Runnable, Twice, is_worth_repeating};
+use splitbrain_scenario::{Difference, Finished, Prepared, RunOptions, Twice, is_worth_repeating};
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::PoisonError;
@@ -40,7 +40,7 @@ const WORK_OF_START: u64 = 1500;
 pub struct Trial {
     pub job: Job,
     pub disturbances: Vec<Disturbance>,
-    pub drawn: Box<dyn Runnable>,
+    pub drawn: Box<Prepared>,
     pub finished: Finished,
     /// Whether its last disturbance is the one after which the cluster has failed.
     pub has_ended_early: bool,
@@ -181,8 +181,8 @@ impl Servers<'_> {
         self.changed_by_snapshot.get().is_none()
     }
 
-    fn run_once(&self, seed: u64, drawn: &dyn Runnable, options: RunOptions) -> Finished {
-        let mut finished = drawn.run_with(seed, RunOptions { places: true, ..options });
+    fn run_once(&self, seed: u64, drawn: &Prepared, options: RunOptions) -> Finished {
+        let mut finished = drawn.run(seed, RunOptions { places: true, ..options });
         let cold_starts = finished.observations.cold_starts.drain(..);
         self.cold_starts.lock().unwrap_or_else(PoisonError::into_inner).extend(cold_starts);
 
