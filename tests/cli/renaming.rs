@@ -116,3 +116,20 @@ fn a_field_of_a_history_is_no_key_because_it_begins_like_one() {
         expect_in(&root, "check h.jsonl", code, "");
     }
 }
+
+#[test]
+fn a_zone_with_the_name_of_a_target_is_not_taken_for_it() {
+    let root = folder("targets");
+    for word in ["leader", "follower", "random", "minority", "next"] {
+        let start = format!("protocol: raft\nnodes: 3\nnetwork: {{ zones: {{ {word}: [n1], b: [n2, n3] }} }}\nfaults:");
+        let validate = |fault: &str, code, part| {
+            std::fs::write(root.join("s.yaml"), format!("{start}\n  - {fault}\n")).unwrap();
+            expect_in(&root, "validate s.yaml", code, part);
+        };
+        let both = "is both a zone and a kind of target";
+        validate(&format!("crash {word} at 1s"), 2, both);
+        validate(&format!("isolate {word} at 1s"), 2, both);
+        validate(&format!("crash: {{ at: 1s, target: {word} }}"), 2, both);
+        validate("crash b at 1s for 1s", 0, "");
+    }
+}

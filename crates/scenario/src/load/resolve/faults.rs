@@ -209,12 +209,22 @@ impl<'c> Cluster<'c> {
         }
     }
 
+    /// Refuses a word such as `leader` if a zone has that name too. Either meaning would be a guess.
+    fn check_meaning(&self, name: &Value) -> Result<(), Refusal> {
+        let (Some(word), Some(known)) = (name.as_str(), &self.protocol) else { return Ok(()) };
+        let is_zone = known.file.network.zones.keys().any(|zone| zone.eq_ignore_ascii_case(word));
+        if is_zone && read::<Party>(name).is_ok() {
+            return Err(format!("`{word}` is both a zone and a kind of target: give the zone another name").into());
+        }
+        Ok(())
+    }
+
     /// Replaces a name, or each name in a list.
     fn replace(&self, written: &mut Value) -> Result<(), Refusal> {
         let names = if let Value::Array(names) = written { std::mem::take(names) } else { vec![written.take()] };
         let mut all = Vec::new();
         for name in names {
-            // A zone called `leader` must not change what older files mean.
+            self.check_meaning(&name)?;
             let Some(text) = name.as_str().filter(|_| read::<Party>(&name).is_err()) else {
                 all.push(name);
                 continue;
