@@ -3,7 +3,7 @@
 
 mod link_change;
 
-pub use link_change::{LinkChange, LinkSettings};
+pub use link_change::LinkChange;
 
 use crate::network::latency::Delay;
 use crate::per_second::PerSecond;
@@ -162,7 +162,7 @@ pub struct Override {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
     /// The properties that differ.
-    pub network: LinkSettings,
+    pub network: LinkChange,
 }
 
 /// Returns a share in per cent, with up to four decimals.

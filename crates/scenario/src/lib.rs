@@ -13,7 +13,6 @@ mod run;
 pub mod swarm;
 mod text;
 
-pub use file::delays::quantiles::nearest_formula;
 pub use file::delays::{DiskSettings, SyncTime};
 #[doc(hidden)]
 pub use file::expect::STRICTER;

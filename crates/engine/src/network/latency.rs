@@ -6,24 +6,6 @@ use splitbrain_core::node::{Nanos, Span, within};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The distribution of the one-way delay of messages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Latency {
-    /// The same delay for every message.
-    Constant(Nanos),
-    /// A uniform distribution over an interval.
-    Uniform(Span),
-    /// A normal distribution. Negative values become 0.
-    Normal(Normal),
-    /// A log-normal distribution, which has a long tail. Delays in real networks often look like this.
-    LogNormal(LogNormal),
-    /// An exponential distribution: the time until an event that is equally likely at every moment.
-    Exponential(Exponential),
-    /// A Pareto distribution (a power law), in which a few messages take very long.
-    Pareto(Pareto),
-}
-
 /// The distribution of a delay: a formula, or what was measured.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -45,34 +27,6 @@ pub enum Delay {
     Percentiles(BTreeMap<String, Nanos>),
     /// The lines of one histogram, as Prometheus prints them.
     Histogram(String),
-}
-
-impl From<Latency> for Delay {
-    fn from(latency: Latency) -> Self {
-        match latency {
-            Latency::Constant(time) => Delay::Constant(time),
-            Latency::Uniform(span) => Delay::Uniform(span),
-            Latency::Normal(normal) => Delay::Normal(normal),
-            Latency::LogNormal(normal) => Delay::LogNormal(normal),
-            Latency::Exponential(exponential) => Delay::Exponential(exponential),
-            Latency::Pareto(pareto) => Delay::Pareto(pareto),
-        }
-    }
-}
-
-impl Delay {
-    /// Returns the distribution, unless it was measured.
-    pub fn formula(&self) -> Option<Latency> {
-        Some(match *self {
-            Delay::Constant(time) => Latency::Constant(time),
-            Delay::Uniform(span) => Latency::Uniform(span),
-            Delay::Normal(normal) => Latency::Normal(normal),
-            Delay::LogNormal(normal) => Latency::LogNormal(normal),
-            Delay::Exponential(exponential) => Latency::Exponential(exponential),
-            Delay::Pareto(pareto) => Latency::Pareto(pareto),
-            Delay::Percentiles(_) | Delay::Histogram(_) => return None,
-        })
-    }
 }
 
 /// A normal distribution.
@@ -128,8 +82,8 @@ pub struct Pareto {
     pub max: Option<Nanos>,
 }
 
-impl Latency {
-    /// Checks that the parameters describe a valid distribution.
+impl Delay {
+    /// Checks that the parameters of a formula describe a valid distribution.
     ///
     /// # Errors
     /// Returns the invalid key, and a sentence with the values allowed.
@@ -139,30 +93,28 @@ impl Latency {
             Some(_) | None => Ok(()),
         };
         match self {
-            Latency::Constant(_) | Latency::Uniform(_) => Ok(()),
-            Latency::Normal(normal) => ends("normal.max", normal.max, normal.mean, "the mean"),
-            Latency::LogNormal(normal) if normal.median == Nanos::ZERO => {
+            Delay::Constant(_) | Delay::Uniform(_) | Delay::Percentiles(_) | Delay::Histogram(_) => Ok(()),
+            Delay::Normal(normal) => ends("normal.max", normal.max, normal.mean, "the mean"),
+            Delay::LogNormal(normal) if normal.median == Nanos::ZERO => {
                 Err(("log-normal.median", "0s is not allowed: expected more than 0s".to_owned()))
             }
-            Latency::LogNormal(normal) if normal.p99 < normal.median => {
+            Delay::LogNormal(normal) if normal.p99 < normal.median => {
                 let (p99, median) = (normal.p99, normal.median);
                 Err(("log-normal.p99", format!("{p99} is below the median, {median}")))
             }
-            Latency::LogNormal(normal) => ends("log-normal.max", normal.max, normal.median, "the median"),
-            Latency::Exponential(exponential) if exponential.mean < exponential.min => {
+            Delay::LogNormal(normal) => ends("log-normal.max", normal.max, normal.median, "the median"),
+            Delay::Exponential(exponential) if exponential.mean < exponential.min => {
                 let (mean, min) = (exponential.mean, exponential.min);
                 Err(("exponential.mean", format!("{mean} is below the minimum, {min}")))
             }
-            Latency::Exponential(exponential) => {
-                ends("exponential.max", exponential.max, exponential.min, "the minimum")
-            }
-            Latency::Pareto(pareto) if pareto.min == Nanos::ZERO => {
+            Delay::Exponential(exponential) => ends("exponential.max", exponential.max, exponential.min, "the minimum"),
+            Delay::Pareto(pareto) if pareto.min == Nanos::ZERO => {
                 Err(("pareto.min", "0s is not allowed: expected more than 0s".to_owned()))
             }
-            Latency::Pareto(pareto) if pareto.p99 <= pareto.min => {
+            Delay::Pareto(pareto) if pareto.p99 <= pareto.min => {
                 Err(("pareto.p99", format!("{} is not above the minimum, {}", pareto.p99, pareto.min)))
             }
-            Latency::Pareto(pareto) => ends("pareto.max", pareto.max, pareto.min, "the minimum"),
+            Delay::Pareto(pareto) => ends("pareto.max", pareto.max, pareto.min, "the minimum"),
         }
     }
 }

@@ -14,6 +14,8 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, Span};
+use splitbrain_engine::config::LinkChange;
+use splitbrain_engine::faults::declared::{Degrade, Kind};
 use splitbrain_engine::network::latency::Delay;
 use std::borrow::Cow;
 
@@ -90,16 +92,21 @@ pub(crate) fn check(delay: &Delay) -> Result<(), (String, String)> {
     match delay {
         Delay::Percentiles(given) => Percentiles::of(given).map(drop).map_err(|why| ("percentiles".to_owned(), why)),
         Delay::Histogram(text) => Histogram::parse(text).map(drop).map_err(|why| ("histogram".to_owned(), why)),
-        _ => delay.formula().iter().try_for_each(|formula| formula.check()).map_err(|(key, why)| (key.to_owned(), why)),
+        _ => delay.check().map_err(|(key, why)| (key.to_owned(), why)),
     }
 }
 
 /// Names the measurements that say nothing about their slowest observations.
-pub(crate) fn warnings(ScenarioFile { network, disk, .. }: &ScenarioFile) -> Vec<String> {
+pub(crate) fn warnings(ScenarioFile { network, disk, faults, .. }: &ScenarioFile) -> Vec<String> {
     let mut delays = vec![("network.latency", &network.latency)];
     delays.extend(
         network.overrides.iter().filter_map(|links| Some(("network.overrides", links.network.latency.as_ref()?))),
     );
+    for fault in faults {
+        if let Kind::Degrade(Degrade { network: LinkChange { latency: Some(delay), .. }, .. }) = &fault.kind {
+            delays.push(("faults", delay));
+        }
+    }
     if let SyncTime::Drawn(delay) = &disk.sync {
         delays.push(("disk.sync", delay));
     }

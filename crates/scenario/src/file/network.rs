@@ -6,7 +6,7 @@ use crate::text::problem::Problem;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Harness, Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::config::{LinkSettings, NetworkConfig, Override, Transport};
+use splitbrain_engine::config::{LinkChange, NetworkConfig, Override, Transport};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::network::latency::{Delay, Draw};
 use splitbrain_engine::network::model::{LinkModel, ModelChange, NetworkModel, client_model};
@@ -79,7 +79,7 @@ pub(crate) fn resolve_network(
 /// If its latency is invalid.
 pub fn change_of_links(fault: &Fault, place: usize) -> Result<ModelChange, Problem> {
     let Kind::Degrade(degrade) = &fault.kind else { return Ok(ModelChange::default()) };
-    resolve_change(&degrade.network.clone().into(), &format!("faults[{place}].degrade.network"))
+    resolve_change(&degrade.network, &format!("faults[{place}].degrade.network"))
 }
 
 pub(crate) fn names_clients(config: &NetworkConfig, change: &Override) -> bool {
@@ -122,7 +122,7 @@ fn base_model(config: &NetworkConfig) -> LinkModel {
     }
 }
 
-fn resolve_change(change: &LinkSettings, key: &str) -> Result<ModelChange, Problem> {
+fn resolve_change(change: &LinkChange, key: &str) -> Result<ModelChange, Problem> {
     if let Some(latency) = &change.latency {
         check_latency(latency, &format!("{key}.latency"))?;
     }

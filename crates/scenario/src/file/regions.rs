@@ -7,7 +7,7 @@ use crate::text::problem::Problem;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet, Span};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::story::some_of;
-use splitbrain_engine::config::{LinkSettings, NetworkConfig, Override};
+use splitbrain_engine::config::{LinkChange, NetworkConfig, Override};
 use splitbrain_engine::network::latency::Delay;
 use splitbrain_engine::network::model::{ClientZone, LinkModel, NetworkModel};
 
@@ -35,7 +35,7 @@ fn one_way(network: &NetworkConfig, from: &str, to: &str) -> Option<Delay> {
 pub(crate) fn as_overrides(network: &NetworkConfig) -> Vec<Override> {
     let zones = in_table(network);
     let link = |from: &str, to: &str| {
-        let network = LinkSettings { latency: Some(one_way(network, from, to)?), ..LinkSettings::default() };
+        let network = LinkChange { latency: Some(one_way(network, from, to)?), ..LinkChange::default() };
         Some(Override { between: None, from: Some(from.to_owned()), to: Some(to.to_owned()), network })
     };
     zones.iter().flat_map(|from| zones.iter().filter_map(|to| link(from, to))).collect()

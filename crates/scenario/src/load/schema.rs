@@ -44,7 +44,7 @@ pub fn of_scenarios(protocols: &[ProtocolWords<'_>]) -> Value {
     let plans = plans();
     let plans = plans.iter().map(|plan| json!(plan.name)).chain([Value::Null]);
     schema["properties"]["plan"]["enum"] = plans.collect();
-    if let Some(latencies) = schema["$defs"]["Latency"]["oneOf"].as_array_mut() {
+    if let Some(latencies) = schema["$defs"]["Delay"]["oneOf"].as_array_mut() {
         latencies.push(json!({ "$ref": "#/$defs/Interval" }));
     }
     let mut rules = Vec::new();

@@ -3,7 +3,7 @@
 //! The line is a sentence if the grammar has words for all its keys, and otherwise an object in YAML.
 
 use super::{Fault, Kind, Shape, Target};
-use crate::network::latency::Latency;
+use crate::network::latency::Delay;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::Chance;
 
@@ -81,8 +81,8 @@ impl Fault {
                     ["loss"] => head("loss", percent(network.loss?) + &place, covers),
                     ["duplication"] => head("duplication", percent(network.duplication?) + &place, covers),
                     ["latency"] => match network.latency.as_ref()? {
-                        Latency::Constant(time) => head("latency", format!("{time}{place}"), covers),
-                        Latency::Uniform(span) if span.min < span.max => {
+                        Delay::Constant(time) => head("latency", format!("{time}{place}"), covers),
+                        Delay::Uniform(span) if span.min < span.max => {
                             head("latency", joined(&json!(span), "..") + &place, covers)
                         }
                         _ => None,

@@ -6,9 +6,7 @@
 use crate::file::delays::histogram::Histogram;
 use crate::file::delays::percentiles::Percentiles;
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::network::latency::{
-    CELLS, Delay, Draw, Exponential, Latency, LogNormal, Normal, Pareto, Quantiles,
-};
+use splitbrain_engine::network::latency::{CELLS, Delay, Draw, Exponential, LogNormal, Normal, Pareto, Quantiles};
 use std::collections::VecDeque;
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
@@ -17,58 +15,45 @@ pub(crate) const LAST: f64 = 1.0 - 1.0 / (CELLS * CELLS) as f64;
 
 /// Converts a delay of a scenario to a distribution that the engine can draw from. An invalid one takes no time.
 pub fn resolve(delay: &Delay) -> Draw {
-    let draw = match delay {
-        Delay::Percentiles(given) => Percentiles::of(given).ok().map(|known| table(None, |_, z| known.quantile(z))),
-        Delay::Histogram(text) => Histogram::parse(text).ok().map(|known| table(None, |p, _| known.quantile(p))),
-        _ => delay.formula().map(remembered),
-    };
-    draw.unwrap_or(Draw::Constant(Nanos::ZERO))
-}
-
-/// Returns a delay as a released type. A measured one becomes the formula with its median and its 99th percentile.
-pub fn nearest_formula(delay: &Delay) -> Latency {
-    delay.formula().unwrap_or_else(|| {
-        let draw = resolve(delay);
-        let [median, p99] = [draw.median(), draw.draw(u64::MAX / 100 * 99)].map(|time| time.max(Nanos(1)));
-        Latency::LogNormal(LogNormal { median, p99, max: Some(draw.max().max(p99)) })
-    })
-}
-
-/// A hunt prepares a scenario for each seed, and shrinking one for each attempt. Most have the same few tables.
-fn remembered(latency: Latency) -> Draw {
+    // A hunt prepares a scenario for each seed, and shrinking one for each attempt. Most have the same few tables.
     const REMEMBERED: usize = 32;
-    static LATEST: Mutex<VecDeque<(Latency, Draw)>> = Mutex::new(VecDeque::new());
+    static LATEST: Mutex<VecDeque<(Delay, Draw)>> = Mutex::new(VecDeque::new());
     let latest = || LATEST.lock().unwrap_or_else(PoisonError::into_inner);
 
-    if let Some((_, draw)) = latest().iter().find(|(other, _)| *other == latency) {
+    if let Some((_, draw)) = latest().iter().find(|(other, _)| other == delay) {
         return draw.clone();
     }
 
-    let draw = of_formula(&latency);
+    let draw = compute(delay);
     if let Draw::Table(_) = draw {
         let mut latest = latest();
         latest.truncate(REMEMBERED - 1);
-        latest.push_front((latency, draw.clone()));
+        latest.push_front((delay.clone(), draw.clone()));
     }
     draw
 }
 
-fn of_formula(latency: &Latency) -> Draw {
-    match latency {
-        Latency::Constant(exactly) => Draw::Constant(*exactly),
-        Latency::Uniform(span) => Draw::Uniform(*span),
-        Latency::Normal(Normal { mean, deviation, max }) => table(*max, |_, z| nanos(*mean) + nanos(*deviation) * z),
-        Latency::LogNormal(LogNormal { median, p99, max }) => {
+fn compute(delay: &Delay) -> Draw {
+    let invalid = Draw::Constant(Nanos::ZERO);
+    match delay {
+        Delay::Percentiles(given) => {
+            Percentiles::of(given).map_or(invalid, |known| table(None, |_, z| known.quantile(z)))
+        }
+        Delay::Histogram(text) => Histogram::parse(text).map_or(invalid, |known| table(None, |p, _| known.quantile(p))),
+        Delay::Constant(exactly) => Draw::Constant(*exactly),
+        Delay::Uniform(span) => Draw::Uniform(*span),
+        Delay::Normal(Normal { mean, deviation, max }) => table(*max, |_, z| nanos(*mean) + nanos(*deviation) * z),
+        Delay::LogNormal(LogNormal { median, p99, max }) => {
             // In a normal distribution, 99 % of the values lie below `deviate(0.99)` deviations above the mean. The
             // logarithms of the latencies are normal, and their mean is ln(median).
             let sigma = libm::log(nanos(*p99) / nanos(*median)) / deviate(0.99);
             table(*max, |_, z| nanos(*median) * libm::exp(sigma * z))
         }
-        Latency::Exponential(Exponential { min, mean, max }) => {
+        Delay::Exponential(Exponential { min, mean, max }) => {
             let beyond = nanos(*mean) - nanos(*min);
             table(*max, |p, _| nanos(*min) - beyond * libm::log1p(-p))
         }
-        Latency::Pareto(Pareto { min, p99, max }) => {
+        Delay::Pareto(Pareto { min, p99, max }) => {
             // In a Pareto distribution, a share of (min / p99)^alpha takes longer than p99. This share is 1 %.
             let alpha = libm::log(100.0) / libm::log(nanos(*p99) / nanos(*min));
             table(*max, |p, _| nanos(*min) * libm::pow(1.0 - p, -1.0 / alpha))
@@ -138,18 +123,18 @@ mod tests {
         Nanos::from_millis(count)
     }
 
-    fn all() -> Vec<(&'static str, Latency, f64)> {
+    fn all() -> Vec<(&'static str, Delay, f64)> {
         vec![
-            ("normal", Latency::Normal(Normal { mean: ms(50), deviation: ms(5), max: None }), 50e6),
+            ("normal", Delay::Normal(Normal { mean: ms(50), deviation: ms(5), max: None }), 50e6),
             // The mean is the median times e^(sigma^2 / 2).
             (
                 "log-normal",
-                Latency::LogNormal(LogNormal { median: ms(10), p99: ms(40), max: None }),
+                Delay::LogNormal(LogNormal { median: ms(10), p99: ms(40), max: None }),
                 10e6 * libm::exp(0.5 * libm::pow(libm::log(4.0) / 2.326_347_874, 2.0)),
             ),
-            ("exponential", Latency::Exponential(Exponential { min: ms(2), mean: ms(12), max: None }), 12e6),
+            ("exponential", Delay::Exponential(Exponential { min: ms(2), mean: ms(12), max: None }), 12e6),
             // The mean is alpha / (alpha - 1) times the minimum.
-            ("pareto", Latency::Pareto(Pareto { min: ms(1), p99: ms(5), max: None }), {
+            ("pareto", Delay::Pareto(Pareto { min: ms(1), p99: ms(5), max: None }), {
                 let alpha = libm::log(100.0) / libm::log(5.0);
                 1e6 * alpha / (alpha - 1.0)
             }),
@@ -159,7 +144,7 @@ mod tests {
     #[test]
     fn means_are_what_theory_says() {
         for (name, latency, mean) in all() {
-            let draw = of_formula(&latency);
+            let draw = compute(&latency);
             let mut stream = Stream::new(1, Purpose::Link, 0);
             let count = 400_000;
             let sum: u64 = (0..count).map(|_| draw.draw(stream.next_word()).0).sum();
@@ -175,7 +160,7 @@ mod tests {
             let off = found.0.abs_diff(wanted.0) * 1000 / wanted.0;
             assert!(off <= 5, "{what}: {found} instead of {wanted}");
         };
-        let of = |name: &str| of_formula(&all().into_iter().find(|(n, ..)| *n == name).unwrap().1);
+        let of = |name: &str| compute(&all().into_iter().find(|(n, ..)| *n == name).unwrap().1);
         near(of("log-normal").draw(share(0.5)), ms(10), "the median");
         near(of("log-normal").draw(share(0.99)), ms(40), "99 %");
         near(of("pareto").draw(share(0.99)), ms(5), "99 %");
@@ -187,7 +172,7 @@ mod tests {
     #[test]
     fn no_draw_is_below_the_least_or_above_the_most() {
         for (name, latency, _) in all() {
-            let draw = of_formula(&latency);
+            let draw = compute(&latency);
             let mut last = Nanos::ZERO;
             for step in 0..100_000u64 {
                 let now = draw.draw(step * (u64::MAX / 100_000));
@@ -196,9 +181,9 @@ mod tests {
             }
             assert!(draw.max() >= last);
         }
-        let cut = of_formula(&Latency::Pareto(Pareto { min: ms(1), p99: ms(500), max: Some(ms(600)) }));
+        let cut = compute(&Delay::Pareto(Pareto { min: ms(1), p99: ms(500), max: Some(ms(600)) }));
         assert_eq!((cut.draw(0), cut.draw(u64::MAX), cut.max()), (ms(1), ms(600), ms(600)));
-        let constant = of_formula(&Latency::LogNormal(LogNormal { median: ms(3), p99: ms(3), max: None }));
+        let constant = compute(&Delay::LogNormal(LogNormal { median: ms(3), p99: ms(3), max: None }));
         assert_eq!((constant.draw(0), constant.draw(u64::MAX)), (ms(3), ms(3)));
     }
 
@@ -207,7 +192,7 @@ mod tests {
     fn tables_are_pinned() {
         let words = [0, 1 << 62, 3 << 62, u64::MAX - (1 << 50), u64::MAX];
         let found: Vec<Vec<u64>> =
-            all().iter().map(|(_, latency, _)| words.map(|word| of_formula(latency).draw(word).0).to_vec()).collect();
+            all().iter().map(|(_, latency, _)| words.map(|word| compute(latency).draw(word).0).to_vec()).collect();
         let pinned: [[u64; 5]; 4] = [
             [26184995, 46627551, 53372449, 69209652, 73815005],
             [585239, 6690240, 14947146, 98694642, 170870483],

@@ -13,7 +13,7 @@ use splitbrain_engine::config::LinkChange;
 use splitbrain_engine::faults::declared::{
     self, Crash, Degrade, DiskStall, Fault, Hold, Kill, Partition, Shape, Stop, Target,
 };
-use splitbrain_engine::network::latency::{Latency, LogNormal};
+use splitbrain_engine::network::latency::{Delay, LogNormal};
 
 /// The time between the starts of two steps that are independent. It is short enough for them to overlap.
 const GAP: Tenths = 0..=20;
@@ -278,12 +278,12 @@ impl Cluster {
                 Shutdown::Stop => Stop::new().on(target),
             },
             LosePower => self.power_failure(target),
-            SlowLinks => with_latency(Latency::Uniform(Span::new(Nanos::ZERO, self.time(BRIEF, draws)))),
+            SlowLinks => with_latency(Delay::Uniform(Span::new(Nanos::ZERO, self.time(BRIEF, draws)))),
             // Nobody knows the timers of the servers, and a packet must be later than all its repetitions. So the
             // delays spread over several orders of magnitude.
             Reorder => {
                 let (median, max) = (self.time(TYPICAL_DELAY, draws), Some(self.time(LONG, draws)));
-                with_latency(Latency::LogNormal(LogNormal { median, p99: median * SPREAD_OF_DELAYS, max }))
+                with_latency(Delay::LogNormal(LogNormal { median, p99: median * SPREAD_OF_DELAYS, max }))
             }
             Divide => pick(&[Fault::from(Partition::new(Shape::Any)), Fault::from(Hold::new(Shape::Any))], draws),
         };
@@ -291,7 +291,7 @@ impl Cluster {
     }
 }
 
-fn with_latency(latency: Latency) -> Fault {
+fn with_latency(latency: Delay) -> Fault {
     Degrade::new(LinkChange { latency: Some(latency), ..LinkChange::default() }).into()
 }
 
