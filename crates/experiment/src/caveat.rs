@@ -159,13 +159,12 @@ fn idle_series(experiment: &Experiment, lacks_controls: bool) -> Vec<String> {
         let finished =
             point.ready.run(experiment.file.seeds.first, RunOptions { story: true, ..RunOptions::default() });
         let story = &finished.observations.story;
-        let service = &finished.summary.clients.service;
-        let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
-        if service.end <= begins {
+        let begins = finished.summary.clients.first_fault.unwrap_or_default().max(experiment.file.from);
+        if finished.observations.requests.window.end <= begins {
             idle.push(each.name.as_str());
         } else if lacks_controls
             && begins > Nanos::ZERO
-            && finished.summary.ran_out(&story, scenario.run.length).is_some()
+            && finished.summary.ran_out(story, scenario.run.length).is_some()
         {
             early.push(each.name.as_str());
         }

@@ -21,7 +21,7 @@ use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::story::Story;
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_explain::examined::Examined;
@@ -84,8 +84,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     show_lines(&finished, &args.show);
     // Print the report before writing files. It must not be lost if the disk is full.
     let shown = several.then_some((seeds, latest));
-    let summary = compared.as_ref().map(|compared| &compared.summary);
-    let code = show(entry, &scenario, seed, (&finished, &account), args, (shown, summary))?;
+    let code = show(entry, &scenario, seed, (&finished, &account), args, (shown, compared.as_ref()))?;
     let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
     let code = compared.map_or(code, worse);
     if let Some(out) = args.out.as_ref().filter(|_| is_whole) {
@@ -225,7 +224,7 @@ fn show(
     seed: u64,
     (finished, account): (&Finished, &Account),
     args: &RunArgs,
-    (seeds, compared): (Option<(SeedRange, u64)>, Option<&Summary>),
+    (seeds, compared): (Option<(SeedRange, u64)>, Option<&Finished>),
 ) -> Result<u8, Failure> {
     if args.json {
         let mut report = as_json(scenario, seed, finished, account);
@@ -236,7 +235,7 @@ fn show(
     } else {
         print_report(&text::text_with(entry, scenario, seed, (finished, account), seeds, args.verbose))?;
         if let Some(without) = compared {
-            print(&format!("\n{}", compare::of_runs(&finished.summary, without)))?;
+            print(&format!("\n{}", compare::of_runs(finished, without)))?;
         }
     }
     Ok(finished.verdict.kind.exit_code())

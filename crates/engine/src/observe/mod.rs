@@ -12,7 +12,6 @@ pub(crate) mod message_names;
 pub mod plain;
 pub(crate) mod refusals;
 pub mod requests;
-pub mod service;
 pub mod story;
 pub mod summary;
 pub mod trace;

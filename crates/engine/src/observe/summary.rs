@@ -3,7 +3,6 @@
 use crate::network::state::Traffic;
 use crate::observe::checks::Violation;
 use crate::observe::coverage::Coverage;
-use crate::observe::service::Service;
 use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::Serialize;
@@ -169,9 +168,13 @@ pub struct ClientCount {
     /// The length and the start of the longest outage between `workload.warm_up` and the end of the faults.
     #[serde(skip)]
     pub longest_gap: (Nanos, Nanos),
-    /// The times of all operations. Empty in schedules.
+    /// The time of the first fault. `None` in schedules.
     #[serde(skip)]
-    pub service: Service,
+    pub first_fault: Option<Nanos>,
+    /// The end of the faults, or of the workload if its operations were used up earlier. `None` in schedules, and
+    /// without requests.
+    #[serde(skip)]
+    pub demand_until: Option<Nanos>,
 }
 
 impl ClientCount {
@@ -317,8 +320,8 @@ impl Summary {
     /// Returns the time at which the workload was over, if that was before the faults were.
     #[doc(hidden)]
     pub fn ran_out(&self, story: &Story, run_for: Nanos) -> Option<Nanos> {
-        let service = &self.clients.service;
-        (!service.calls.is_empty() && service.end < self.disturbed_until(story)?.min(run_for)).then_some(service.end)
+        let end = self.clients.demand_until?;
+        if end < self.disturbed_until(story)?.min(run_for) { Some(end) } else { None }
     }
 
     /// Returns the longest time without a leader from `from` on, until the faults end at `end`. The first election does
@@ -326,7 +329,7 @@ impl Summary {
     #[doc(hidden)]
     pub fn longest_failover(&self, from: Nanos, end: Nanos) -> Option<Failover> {
         self.leaderless?;
-        let first_fault = self.clients.service.first_fault;
+        let first_fault = self.clients.first_fault;
         let is_start_up = |begun, ended| begun == Nanos::ZERO && first_fault.is_none_or(|fault| ended <= fault);
 
         let ended = self.leaderless_spells.iter().filter(|(begun, ended)| !is_start_up(*begun, *ended));

@@ -8,16 +8,17 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording};
-use splitbrain_scenario::Divergence;
+use splitbrain_scenario::{Divergence, Finished};
 use splitbrain_search::sweep::Operations;
 
 /// Compares two runs of the same seed, with and without faults.
-pub fn of_runs(with: &Summary, without: &Summary) -> String {
+pub fn of_runs(with: &Finished, without: &Finished) -> String {
+    let latencies = [with, without].map(|run| run.observations.requests.latencies());
+    let (with, without) = (&with.summary, &without.summary);
     let (one, other) = (&with.clients, &without.clients);
     let count = |name: &str, count: fn(&Summary) -> u64| row(name, number(count(with)), number(count(without)));
     let at = |percent: u64| {
-        let time = |summary: &Summary| latency(&summary.clients.service.latencies(Nanos::ZERO), percent);
-        row(&format!("latency p{percent}"), time(with), time(without))
+        row(&format!("latency p{percent}"), latency(&latencies[0], percent), latency(&latencies[1], percent))
     };
     let mut rows = vec![
         head(),
@@ -67,9 +68,9 @@ pub fn difference(first: &Recording, second: &Recording) -> Vec<String> {
 }
 
 /// Returns the ending of a run and the results of its clients as JSON.
-pub fn as_json(summary: &Summary) -> Value {
+pub fn as_json(Finished { summary, observations, .. }: &Finished) -> Value {
     let clients = &summary.clients;
-    let latencies = clients.service.latencies(Nanos::ZERO);
+    let latencies = observations.requests.latencies();
     let at = |percent| latencies.percentile(percent).map(|found| found.time.0);
     json!({
         "ending": summary.ending,

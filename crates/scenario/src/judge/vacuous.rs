@@ -48,7 +48,7 @@ pub(crate) fn reasons(summary: &Summary, expect: &Expect) -> Vec<String> {
 fn shows_blocking(summary: &Summary) -> bool {
     let shown = || {
         let faults_end = summary.time.saturating_sub(summary.settled?.0);
-        Some(summary.clients.service.first_fault? + summary.doubts.as_ref()?.longest()? >= faults_end)
+        Some(summary.clients.first_fault? + summary.doubts.as_ref()?.longest()? >= faults_end)
     };
     shown().unwrap_or(false)
 }

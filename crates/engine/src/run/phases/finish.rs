@@ -10,7 +10,6 @@ use crate::network::state::Traffic;
 use crate::observe::checks::outside_of_steps;
 use crate::observe::coverage::Coverage;
 use crate::observe::requests::Requests;
-use crate::observe::service::Service;
 use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
@@ -44,7 +43,10 @@ impl TimedRun<'_> {
         let requests = world.clients.take_requests(world.cluster.now, world.faults_end);
         let outage = requests.longest_outage();
         summary.clients.longest_gap = (outage.end - outage.start, outage.start);
-        summary.clients.service = Service::of(&requests, summary.time, world.agenda.first_applied());
+        summary.clients.first_fault = world.agenda.first_applied();
+        if requests.counted().next().is_some() {
+            summary.clients.demand_until = Some(requests.window.end);
+        }
 
         let mut history = std::mem::take(&mut world.clients.history);
         rank(&mut history, &world.transport.answered);

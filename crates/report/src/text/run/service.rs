@@ -44,7 +44,7 @@ pub(super) fn served(scenario: &Scenario, Finished { summary, observations, .. }
 
     let network = &scenario.file.network;
     let has_loss = !network.loss.is_never() || network.overrides.iter().any(|links| links.network.loss.is_some());
-    let is_healthy = clients.service.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
+    let is_healthy = clients.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
     let is_slow = table.is_open && good.part < good.whole && is_healthy && !has_loss;
     let remark = is_slow.then(|| "nothing has failed, so the cluster is slow or overloaded, not down".to_owned());
     [line].into_iter().chain(remark).collect()
