@@ -121,7 +121,7 @@ impl<'e> Failing<'e> {
         let ready = failed.file.schedule.as_ref().and_then(|_| load(&failed.file));
         failed.steps = ready.and_then(|ready| Some(ready.steps(0).ok()?.count() as u64)).unwrap_or(failed.steps);
 
-        start.file.expect = expecting(&failed.file.expect, &failed).into();
+        start.file.expect = expecting(&failed.file.expect, &failed);
         let is_excerpt = start.shrinks_to_excerpt();
         let (failure, ready, smallest) = match smallest_form(&load, start, by_steps, progress) {
             Form::Steps(Schedule { mut failure, all_needed }) => {
@@ -224,7 +224,7 @@ fn expecting(expect: &Expect, found: &Failure) -> Expect {
         true => (None, expect.stalls.clone()),
         false => (Some(found.reason.check.clone()), None),
     };
-    Expect { violates, stalls, reaches: Vec::new(), ..expect.clone() }
+    Expect { violates, stalls, reaches: Vec::new(), limits: Default::default(), ..expect.clone() }
 }
 
 /// Returns the longest phrase of a reason that contains no names and numbers.

@@ -8,9 +8,7 @@ use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_scenario::{
-    Expect, Expectations, Prepared, Problem, ProtocolType, Scenario, ScenarioError, ScenarioFile,
-};
+use splitbrain_scenario::{Expect, Prepared, Problem, ProtocolType, Scenario, ScenarioError, ScenarioFile};
 
 const ALL_STATES: &str = "all states";
 
@@ -230,7 +228,7 @@ fn conclude(
 }
 
 /// Returns an error for each expectation that a search cannot check.
-fn not_searched(expect: &Expectations) -> Vec<Problem> {
+fn not_searched(expect: &Expect) -> Vec<Problem> {
     // A search ignores the faults, the workload and the times that such limits were measured for.
     let mut expect = expect.clone();
     expect.forget_as_written();

@@ -126,7 +126,7 @@ impl Cluster {
         (file.seeds, file.swarm, file.workload.warm_up) = Default::default();
         let RunConfig { events, memory, .. } = file.run;
         file.run = RunConfig { events, memory, survivors: Survivors::All, ..RunConfig::default() };
-        file.expect = file.expect.of_measurements().into();
+        file.expect = file.expect.of_measurements();
         // A rate holds for every disk, however many have failed.
         file.disk.budget = None;
 

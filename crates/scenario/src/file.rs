@@ -2,7 +2,6 @@
 
 pub(crate) mod delays;
 pub(crate) mod expect;
-pub(crate) mod expectations;
 pub mod failures;
 pub(crate) mod network;
 pub(crate) mod open_load;

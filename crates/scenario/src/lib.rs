@@ -17,7 +17,6 @@ pub use file::delays::{DiskSettings, SyncTime};
 #[doc(hidden)]
 pub use file::expect::STRICTER;
 pub use file::expect::{Blocks, Expect};
-pub use file::expectations::Expectations;
 pub use file::failures;
 pub use file::network::change_of_links;
 pub use file::open_load::{USUAL_DEADLINE, USUAL_RATE};

@@ -261,7 +261,7 @@ impl Swarm {
     fn variant_of(&self, document: Value, overrides: &[String]) -> Scenario {
         let mut variant = self.scenario.with_document(document);
         let file = &mut variant.file;
-        file.expect = file.expect.of_swarm(overrides).with_stricter(self.plain.harness().stricter_checks).into();
+        file.expect = file.expect.of_swarm(overrides).with_stricter(self.plain.harness().stricter_checks);
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
         variant

@@ -72,7 +72,7 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
             scenario.drawn = Some(Vec::new());
             let kept = scenario.file.expect.of_swarm(&scenario.overrides);
             set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "drawn seeds have other conditions");
-            scenario.file.expect = kept.into();
+            scenario.file.expect = kept;
         }
         Ok(Opened { entry, scenario, ready, swarm })
     };

@@ -225,7 +225,7 @@ pub fn json_with(scenario: &Scenario, explored: &Explored, options: &Options) ->
 /// Returns a scenario that replays the violation. Returns `None` if the search found none.
 pub fn counterexample(scenario: &Scenario, exploration: &Exploration) -> Option<serde_json::Value> {
     let violation = exploration.report.violation.as_ref()?;
-    let Expect { holds, except, .. } = &scenario.file.expect.fixed;
+    let Expect { holds, except, .. } = &scenario.file.expect;
     let (mut expect, about) = if is_stall(violation) {
         (serde_json::json!({ "stalls": violation.evidence }), "A prefix and one round of a cycle that violate")
     } else {

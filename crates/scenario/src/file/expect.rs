@@ -1,15 +1,24 @@
 //! The `expect` section of a scenario.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::observe::liveness::LIVENESS;
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
 
 /// The expected result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
+#[schemars(extend("patternProperties" = {
+    ".-at-(least|most)$": {
+        "description": "A limit on a metric, such as `availability-at-least` or `latency-p99-at-most`.",
+        "type": ["string", "number", "null"],
+    },
+}))]
 pub struct Expect {
     /// The checks that count: names, or `all`.
     pub holds: Vec<String>,
@@ -54,6 +63,11 @@ pub struct Expect {
     /// these limits, because they were measured for other settings.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub as_written: bool,
+    /// The keys `NAME-at-least` and `NAME-at-most`, where NAME is a metric. They were chosen for the scenario as it is
+    /// written, so the expectations of a hunt or a chart have none.
+    #[serde(flatten, skip_deserializing)]
+    #[schemars(skip)]
+    pub limits: BTreeMap<String, Value>,
 }
 
 /// Expects that no operation completes while a fault is active.
@@ -83,6 +97,7 @@ impl Default for Expect {
             settles_within: None,
             done_at_least: None,
             as_written: false,
+            limits: BTreeMap::new(),
         }
     }
 }
@@ -114,6 +129,22 @@ impl Expect {
         "settles-within",
         "done-at-least",
     ];
+
+    /// Reads the whole section. Serde cannot combine the limits, whose keys vary, with an error for unknown keys.
+    pub(crate) fn with_limits<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut section = Value::deserialize(deserializer)?;
+        let limits = Expect::take_limits(&mut section);
+        let others = crate::text::reader::read(&section).map_err(D::Error::custom)?;
+        Ok(Expect { limits, ..others })
+    }
+
+    /// Takes the limits on metrics out of a section as it is written. `null` removes a limit.
+    pub(crate) fn take_limits(section: &mut Value) -> BTreeMap<String, Value> {
+        let Value::Object(keys) = section else { return BTreeMap::new() };
+        let is_limit = |key: &&String| split_key(key).is_some() && !Expect::BREAKABLE.contains(&key.as_str());
+        let names = Vec::from_iter(keys.keys().filter(is_limit).cloned());
+        names.iter().filter_map(|name| keys.remove_entry(name)).filter(|(_, limit)| !limit.is_null()).collect()
+    }
 
     /// Whether `holds` or `violates` names this check.
     pub fn names(&self, check: &str) -> bool {
@@ -233,4 +264,10 @@ impl Expect {
         // `at-most` only counts facts.
         keys.chain(self.bounds().into_iter().filter(|key| *key != "at-most")).collect()
     }
+}
+
+/// Returns the name of the metric in a key, and the side on which a value breaks its limit.
+pub(crate) fn split_key(key: &str) -> Option<(&str, Ordering)> {
+    let at_least = key.strip_suffix("-at-least").map(|name| (name, Ordering::Less));
+    at_least.or_else(|| Some((key.strip_suffix("-at-most")?, Ordering::Greater)))
 }

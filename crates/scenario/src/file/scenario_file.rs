@@ -1,7 +1,7 @@
 //! The types of a scenario file. Unknown keys, duplicate keys and wrong types are errors.
 
 use crate::file::delays::{DiskSettings, SyncTime};
-use crate::file::expectations::Expectations;
+use crate::file::expect::Expect;
 use crate::file::failures::Failures;
 use crate::file::stamp::WrittenBy;
 use crate::text::reader::read;
@@ -90,7 +90,8 @@ pub struct ScenarioFile {
     pub swarm: BTreeMap<String, Vec<serde_json::Value>>,
     /// The expected result.
     #[serde(default)]
-    pub expect: Expectations,
+    #[serde(deserialize_with = "Expect::with_limits")]
+    pub expect: Expect,
 }
 
 /// The number of seeds in a sweep by default.
@@ -157,7 +158,6 @@ impl ScenarioFile {
         (self.seed, self.seeds) = (None, None);
         (self.network, self.workload, self.run) = Default::default();
         self.expect.forget_time();
-        self.expect.limits.clear();
         self
     }
 }

@@ -1,6 +1,6 @@
 //! Limits on metrics in the section `expect`, such as `availability-at-least: 99%`.
 
-use crate::file::expectations::split_key;
+use crate::file::expect::split_key;
 use crate::file::scenario_file::ScenarioFile;
 use crate::judge::metric::Metric;
 use crate::judge::verdict::VerdictKind;

@@ -67,8 +67,8 @@ impl Scenario {
         scenario.unresolved.read_early.clear();
         scenario.written_faults.clear();
         scenario.remarks.clear();
-        let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect.fixed);
-        scenario.file.expect = Expect { holds, except, ..Expect::default() }.into();
+        let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect);
+        scenario.file.expect = Expect { holds, except, ..Expect::default() };
         scenario
     }
 

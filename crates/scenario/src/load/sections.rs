@@ -1,6 +1,6 @@
 //! Gives a document its types, one section after another. Its faults wait for the protocol.
 
-use crate::file::expectations::Expectations;
+use crate::file::expect::Expect;
 use crate::file::scenario_file::ScenarioFile;
 use crate::load::check::check;
 use crate::load::resolve::Unresolved;
@@ -84,7 +84,7 @@ struct Parts {
 
 impl Parts {
     fn file(&mut self) -> ScenarioFile {
-        let limits = self.keys.get_mut("expect").map(Expectations::take_limits).unwrap_or_default();
+        let limits = self.keys.get_mut("expect").map(Expect::take_limits).unwrap_or_default();
         let protocol: String = self.needed("protocol").unwrap_or_default();
         let about = Some(self.part("about")).filter(|about: &String| !about.is_empty());
         ScenarioFile {
@@ -108,7 +108,7 @@ impl Parts {
             seed: self.part("seed"),
             seeds: self.part("seeds"),
             swarm: self.part("swarm"),
-            expect: Expectations { fixed: self.part("expect"), limits },
+            expect: Expect { limits, ..self.part("expect") },
         }
     }
 

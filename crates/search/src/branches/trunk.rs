@@ -71,7 +71,7 @@ impl Trunk {
         let mut file = self.scenario.file.clone();
         let own_faults = file.faults.len();
         for Change { at, mut faults, draw, seed, .. } in changes.iter().cloned() {
-            file.expect = self.of_branches.clone().into();
+            file.expect = self.of_branches.clone();
 
             // Of two overlapping losses the higher one applies, so a new rate must end the former one.
             if faults.iter().any(|fault| loss_of(fault).is_some()) {
@@ -104,7 +104,7 @@ impl Trunk {
     /// Returns the faults of a plan, if it fits the cluster.
     pub fn faults_of(&self, plan: &str) -> Option<Vec<Fault>> {
         let mut file = ScenarioFile { faults: Vec::new(), plan: Some(plan.to_owned()), ..self.scenario.file.clone() };
-        file.expect = self.of_branches.clone().into();
+        file.expect = self.of_branches.clone();
         Some(self.prepare(&file).ok()?.scenario().file.faults.clone())
     }
 

@@ -49,8 +49,8 @@ pub(super) fn explorer(entry: &Entry) -> Arc<Explorer> {
 
         let mut scenario = scenario.clone();
         // The other seeds judge what is expected of time and facts.
-        let Expect { holds, except, .. } = scenario.file.expect.fixed.clone();
-        scenario.file.expect = Expect { holds, except, ..Expect::default() }.into();
+        let Expect { holds, except, .. } = scenario.file.expect.clone();
+        scenario.file.expect = Expect { holds, except, ..Expect::default() };
         let explored = entry.explore_with(scenario, &limits, &options)?.ok()?;
         // No real clock stands still while timers fire, so neither a violation nor a pass would mean anything.
         if explored.findings.reads_clock {

@@ -107,7 +107,7 @@ pub(super) fn respell_facts(fault: &mut Fault, family: &Outline) {
 pub(crate) fn respell_names(file: &mut ScenarioFile, protocol: &ProtocolType) {
     let mut checks = Vocabulary::of(protocol).invariants;
     checks.extend(Expect::BREAKABLE.iter().chain(&["all"]));
-    let Expect { holds, except, violates, reaches, at_most, .. } = &mut file.expect.fixed;
+    let Expect { holds, except, violates, reaches, at_most, .. } = &mut file.expect;
     for name in holds.iter_mut().chain(except).chain(violates) {
         respell(name, &checks);
     }
