@@ -138,6 +138,19 @@ const OWN_HASHES: [&str; 7] = [
     "Wrapped",      // The type of another library has only an encoding.
 ];
 
+/// A check also accepts a plain sentence, for the families of users. Its words would then decide what a failure is.
+#[test]
+fn built_in_checks_give_evidence_and_no_sentences() {
+    let families = source().into_iter().filter(|(file, _)| file.contains("/families/"));
+    for (file, text) in families {
+        for (number, line) in code(&text) {
+            let is_sentence = line.contains("Err(format!(") || line.contains("|| format!(");
+            // The errors about an invalid operation begin with that operation.
+            assert!(!is_sentence || line.contains("format!(\"`{"), "{file}:{number}: use `evidence!`: {line}");
+        }
+    }
+}
+
 #[test]
 fn hashes_are_derived() {
     let mut found = Vec::new();

@@ -55,9 +55,14 @@ fn failure_kind(entry: &Entry, seed: u64) -> FailureKind {
     FailureKind { reason, cause: None, sentence: evidence.to_string() }
 }
 
-/// Returns the first failure of a kind.
+/// Returns the first three seeds whose failure is of this kind.
+fn seeds_of(entry: &Entry, kind: &str) -> [u64; 3] {
+    let seeds = (0..200).filter(|seed| failure_kind(entry, *seed).reason.kind == kind);
+    Vec::from_iter(seeds.take(3)).try_into().expect("both kinds are common")
+}
+
 fn first_of(entry: &Entry, kind: &str) -> FailureKind {
-    (0..100).map(|seed| failure_kind(entry, seed)).find(|found| found.reason.kind == kind).unwrap()
+    failure_kind(entry, seeds_of(entry, kind)[0])
 }
 
 #[test]
@@ -65,16 +70,13 @@ fn another_wording_changes_no_decision() {
     let plain = entry::<Dispenser<PLAIN>>("tickets");
     let reworded = entry::<Dispenser<REWORDED>>("tickets");
 
-    let mut kinds = Vec::new();
-    for seed in 0..6 {
+    for seed in [seeds_of(&plain, "same-client"), seeds_of(&plain, "other-client")].concat() {
         let (decisions, sentence) = analyse(&plain, seed);
         let (other_decisions, other_sentence) = analyse(&reworded, seed);
         assert_ne!(sentence, other_sentence);
         assert_eq!(decisions, other_decisions, "seed {seed}");
         assert!(failure_kind(&plain, seed).covers(&failure_kind(&reworded, seed)));
-        kinds.push(decisions.reason.kind);
     }
-    assert!(kinds.iter().any(|kind| *kind != kinds[0]), "these seeds show only one kind");
 }
 
 #[test]
