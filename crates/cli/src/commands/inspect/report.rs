@@ -49,7 +49,7 @@ fn files(node: NodeId, findings: &Findings) -> Vec<String> {
     let unsynced = Vec::from_iter(findings.unsynced.iter().filter(|(owner, _)| *owner == node).map(|(_, what)| what));
     let mut lines =
         vec![Sheet::item("files", "`files` has what programs see, and `disk` what a power failure cannot take")];
-    lines.extend(unsynced.iter().take(SHOWN).map(|what| format!("  unsynced {what}")));
+    lines.extend(unsynced.iter().take(SHOWN).map(|what| Sheet::item("unsynced", what)));
     lines.extend((unsynced.len() > SHOWN).then(|| Sheet::line("", format!("and {} more", unsynced.len() - SHOWN))));
     lines
 }

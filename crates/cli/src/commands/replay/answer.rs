@@ -3,6 +3,7 @@
 use crate::shared::host::Differences;
 use crate::shared::open::Opened;
 use serde_json::{Value, json};
+use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_report::text::table::count;
 use splitbrain_report::text::vocabulary::Vocabulary;
 use splitbrain_scenario::Finished;
@@ -103,11 +104,11 @@ impl Replayed {
 
         let mut lines = vec![format!("{sentence}.")];
         let details = self.vocabulary.as_ref().map_or_else(|| details.clone(), |words| words.spell(details));
-        lines.extend((!details.is_empty()).then(|| format!("  details  {details}")));
+        lines.extend((!details.is_empty()).then(|| Sheet::item("details", details)));
         let places = self.places.iter().filter(|_| verbose);
         lines.extend(self.evidence.0.iter().chain(places).map(|line| format!("  {line}")));
-        lines.extend(self.accepted.iter().map(|reason| format!("  accepted {reason}")));
-        lines.extend(self.repeat.iter().map(|command| format!("  repeat   {command}")));
+        lines.extend(self.accepted.iter().map(|reason| Sheet::item("accepted", reason)));
+        lines.extend(self.repeat.iter().map(|command| Sheet::item("repeat", command)));
         lines
     }
 
