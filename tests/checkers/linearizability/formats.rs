@@ -1,6 +1,6 @@
 //! Tests the parsers for all formats, and the errors for invalid lines.
 
-use splitbrain_consistency::format::{Format, read};
+use splitbrain_consistency::format::{Format, Reader, read};
 use splitbrain_consistency::history::{End, Kind, MISMATCH, Operation, Value};
 use splitbrain_consistency::linearizable::translate::{Model, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
@@ -95,7 +95,8 @@ fn what_surrounds_events_is_passed_over() {
     assert_eq!((found.len(), found[0].line, found[0].end_line), (1, 2, Some(3)));
     assert_eq!(found[0].asked, Value::Text(r#"a [ " ; {"#.to_owned()));
     let text = "\u{feff}{\"process\":0,\"type\":\"invoke\",\"op\":\"get k1\"}\r\n";
-    assert_eq!((Format::of(text), operations(text).len()), (Ok(Format::JsonLines), 1));
+    assert_eq!(Reader::new(text.as_bytes(), None).unwrap().format, Format::JsonLines);
+    assert_eq!(operations(text).len(), 1);
 }
 
 /// A word in an operation can mean a number or a string. The answers show which.
