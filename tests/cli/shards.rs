@@ -377,3 +377,19 @@ fn a_merge_refuses_a_scenario_that_was_edited_in_the_results() {
     let ran = run(&place, "merge r");
     assert!(ran.code == 2 && ran.err.contains("found a changed scenario in the header"), "{}{}", ran.out, ran.err);
 }
+
+#[test]
+fn merge_reads_a_stored_command_with_the_deleted_option_guide() {
+    let here = folder("stored-guide");
+    shards(&here, "hunt echo --seeds 0..2", 1);
+
+    // The checksums of the results depend on the options, so only the header can stay.
+    edit(&file_of(&here, 1, 1), |text| {
+        let header = text.lines().next().unwrap().replace(r#""options":[]"#, r#""options":["--guide"]"#);
+        header.replace(r#""command":["hunt","#, r#""command":["hunt","--guide","#) + "\n"
+    });
+    assert_eq!(std::fs::read_to_string(file_of(&here, 1, 1)).unwrap().matches("--guide").count(), 2);
+
+    let merged = run(&here, "merge r");
+    assert_eq!(merged.code, 4, "only the results are missing: {}{}", merged.out, merged.err);
+}
