@@ -18,8 +18,7 @@ macro_rules! releases {
         $(
             #[test]
             fn $test() {
-                let release = Release { name: $name };
-                transcript::check_all(release, &release.transcripts(false));
+                transcript::check(&[Release { name: $name }], false);
             }
         )*
     };
@@ -39,7 +38,5 @@ releases! {
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[ignore = "needs Python and namespaces"]
 fn transcripts_with_servers_hold() {
-    for release in RELEASES {
-        transcript::check_all(*release, &release.transcripts(true));
-    }
+    transcript::check(RELEASES, true);
 }

@@ -4,11 +4,16 @@ use crate::json::{KeyPaths, key_paths};
 use crate::release::{Release, program, read, read_lines};
 use serde_json::Value;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Runs each transcript in its own copy of the release's files, and reports all lines that do not hold.
-pub fn check_all(release: Release, transcripts: &[PathBuf]) {
-    let failures = Vec::from_iter(transcripts.iter().flat_map(|transcript| failures_in(release, transcript)));
+pub fn check(releases: &[Release], with_servers: bool) {
+    let mut failures = Vec::new();
+    for release in releases {
+        for transcript in release.transcripts(with_servers) {
+            failures.extend(failures_in(*release, &transcript));
+        }
+    }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
