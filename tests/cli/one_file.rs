@@ -17,10 +17,12 @@ fn every_command_takes_a_scenario_a_schedule_and_a_failure_file() {
     let recorded: serde_json::Value = serde_json::from_str(&failure).unwrap();
     assert_eq!(in_folder(&here, "run failure.json --json").json()["digest"], recorded["digest"]);
 
-    let version = in_folder(&here, "--version").out.trim().replace("splitbrain", "version");
-    for file in ["scenario.json", "schedule.json", "failure.json"] {
+    let version = in_folder(&here, "--version").out.trim().replace("splitbrain ", "");
+    let shrink = "shrink failure.json --no-schedule";
+    for (file, writer) in [("scenario.json", shrink), ("schedule.json", HUNT), ("failure.json", HUNT)] {
         let text = read_to_string(here.join(file)).unwrap();
-        assert!(text.contains(&format!("{version} with `splitbrain {HUNT}`")), "{text}");
+        assert!(text.contains(&format!(r#""version": "{version}""#)), "{text}");
+        assert!(text.contains(&format!(r#""command": "splitbrain {writer}""#)), "{text}");
 
         for command in ["run", "replay", "trace", "shrink", "cause --futures 4", "view"] {
             let ran = in_folder(&here, &format!("{command} {file}"));
