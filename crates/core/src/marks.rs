@@ -18,7 +18,6 @@ pub use crate::planted;
 /// ```
 ///
 /// Outside a handler, the first argument is `self.bugs`. `Bug` is the enum of the parent module.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! planted {
     ($config:ident.bugs, $($mark:tt)+) => { $crate::planted!(@in $config.bugs, $($mark)+); };
@@ -51,7 +50,6 @@ macro_rules! planted {
 
 impl<N: Node> Context<'_, N> {
     /// Turns the preceding [`Context::write`] into a lazy one.
-    #[doc(hidden)]
     pub fn skip_sync(&mut self) {
         let Some(Effect::Write { barrier, .. }) = self.env.effects.last_mut() else {
             panic!("no write precedes the mark")
@@ -60,7 +58,6 @@ impl<N: Node> Context<'_, N> {
     }
 
     /// Takes back the preceding [`Context::set_timer`].
-    #[doc(hidden)]
     pub fn skip_timer(&mut self) {
         assert!(matches!(self.env.effects.pop(), Some(Effect::SetTimer { .. })), "no timer precedes the mark");
     }

@@ -1,5 +1,7 @@
 //! The inputs and results of a run without the types of its protocol, so that the layers above are compiled once too.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::clients::operations::{NumberedEvent, Operations};
 use crate::cluster::nodes::Nodes;
 use crate::observe::requests::Requests;

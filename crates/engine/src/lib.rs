@@ -12,7 +12,6 @@
 pub mod clients;
 pub mod cluster;
 pub mod config;
-#[doc(hidden)]
 pub mod erased;
 pub mod faults;
 pub mod network;
@@ -21,7 +20,6 @@ pub mod overrides;
 pub mod per_second;
 pub mod run;
 mod schema;
-#[doc(hidden)]
 pub mod transcript;
 mod typed;
 pub mod units;

@@ -20,7 +20,6 @@ impl Size {
     pub const DEFAULT_QUEUE: Size = Size(64_000);
 
     /// The default limit on the memory of a run: 2 GB.
-    #[doc(hidden)]
     pub const DEFAULT_MEMORY: Size = Size(2_000_000_000);
 }
 

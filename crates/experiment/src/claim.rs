@@ -101,7 +101,6 @@ impl Claim {
     }
 
     /// Checks that the verdict of a parsed claim would follow from its runs.
-    #[doc(hidden)]
     pub fn checked(strict: Strict<Claim>) -> Result<Strict<Claim>, ScenarioError> {
         let (needed, why) = match strict.file.verdict {
             Truth::True => ((true, false), "`examples` and no `counterexamples`"),

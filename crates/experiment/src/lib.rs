@@ -69,7 +69,7 @@ pub use splitbrain_core::spec::measure::{Sample, Unit};
 pub use splitbrain_scenario::metric::{FamilyMetric, Metric, MetricInfo, general_metrics, read_metric};
 pub use target::Target;
 pub use unmeasured::Unmeasured;
-pub use vacuous::{Vacuity, vacuities, why_vacuous};
+pub use vacuous::{Vacuity, vacuities};
 pub use values::{ValueKind, positions, range_in_millis};
 pub use vary::second_meaning_at;
 pub use wording::{labels_of_series, setting};

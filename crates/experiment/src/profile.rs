@@ -142,7 +142,6 @@ impl ProfilePoint {
     }
 
     /// Returns whether that value is only a lower bound.
-    #[doc(hidden)]
     pub fn is_lower_bound(&self, gauge: Gauge) -> bool {
         match gauge {
             Gauge::TailLatency => self.tail_latency().is_some_and(|(_, is_beyond)| is_beyond),

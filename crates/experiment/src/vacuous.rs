@@ -23,11 +23,6 @@ pub struct Vacuity {
     pub plot: Option<usize>,
 }
 
-/// Returns a sentence for each reason why a series or a plot says nothing about its question.
-pub fn why_vacuous(experiment: &Experiment, measured: &Measured) -> Vec<String> {
-    vacuities(experiment, measured).into_iter().map(|vacuity| vacuity.sentence).collect()
-}
-
 /// Returns the reasons of all series.
 pub fn vacuities(experiment: &Experiment, measured: &Measured) -> Vec<Vacuity> {
     let mut found = Vec::new();

@@ -47,10 +47,8 @@ pub struct Options {
     /// In the search of a scenario: begins at the end of its schedule. All limits count from there.
     pub after_schedule: bool,
     /// Whether a request arrives at only one of its nodes, because its client never repeats it.
-    #[doc(hidden)]
     pub requests_arrive_once: bool,
     /// Whether the caller judges what the search has used of a script, together with other runs.
-    #[doc(hidden)]
     pub skips_review: bool,
     /// The nodes that never crash.
     pub(crate) spared: Vec<NodeId>,
@@ -119,24 +117,18 @@ pub struct Findings {
     /// With `histories`: the history checks that apply, and how many histories each has checked.
     pub histories: Vec<(&'static str, u64)>,
     /// What the search has covered.
-    #[doc(hidden)]
     pub bounds: Bounds,
     /// The properties of a design that must hold sometimes, and have.
-    #[doc(hidden)]
     pub reached: Vec<&'static str>,
     /// Those that must hold eventually, if the search has not checked that.
-    #[doc(hidden)]
     pub unchecked: Vec<&'static str>,
     /// Whether the design assumes that messages are on time, which the search does not.
-    #[doc(hidden)]
     pub assumes_timing: bool,
     /// Whether a node has read its clock, which stands still in the search although timers fire.
-    #[doc(hidden)]
     pub reads_clock: bool,
-    /// What the search has used of a script, and what that says about a pass.
-    #[doc(hidden)]
+    /// What the search has used of a script.
     pub usage: Usage,
-    #[doc(hidden)]
+    /// What that says about a pass.
     pub review: Review,
     /// The options that have never acted, each with what is missing.
     pub(crate) idle_options: Vec<(&'static str, &'static str)>,

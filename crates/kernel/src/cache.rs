@@ -1,5 +1,7 @@
 //! The files of a node: what programs read, and the model of what has reached the disk.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::files::{Change, Extent, Fate, Inode, Tree};
 use crate::journal::{self, Before, Journal, Luck};
 use crate::unordered::Unordered;

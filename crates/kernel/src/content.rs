@@ -1,5 +1,7 @@
 //! The bytes of a file. Holes take no memory, and copies share their pages: a log may be preallocated to many MiB.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use splitbrain_core::node::Digest;
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock, OnceLock};

@@ -1,5 +1,7 @@
 //! Files, directories, and the changes that programs make to them.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use splitbrain_core::node::Digest;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

@@ -4,6 +4,8 @@
 //! gets its blocks only when it is written back (delayed allocation). So the journal can be far ahead of the data, but
 //! data in a new block is never ahead of the journal. The names in the comments are those of the source of Linux.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 mod changes;
 mod crash;
 

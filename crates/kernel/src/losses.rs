@@ -1,5 +1,7 @@
 //! Says what a power failure has done to each file.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::files::{Content, Inode, PAGE, ROOT, Tree};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

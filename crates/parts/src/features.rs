@@ -23,7 +23,6 @@ pub fn lost_node(name: &'static str, node: &str, mut scenario: Value) -> Feature
 }
 
 /// Creates a feature whose clients give a request up just before it arrives, so that it races with their next one.
-#[doc(hidden)]
 pub fn overtaken_requests() -> Feature {
     let late = json!({ "straggle": { "chance": 0.1, "for": ["1s", "1020ms"] } });
     let scenario = json!({

@@ -31,7 +31,6 @@ pub fn check_count(
 }
 
 /// Checks that a cluster of `nodes` has all of these nodes, and that they are different.
-#[doc(hidden)]
 pub fn check_nodes(set: &[NodeId], nodes: u32) -> Result<(), String> {
     for (place, node) in set.iter().enumerate() {
         node.in_cluster(nodes)?;

@@ -1,5 +1,7 @@
 //! The `config` of a scenario.
 
+#![expect(missing_docs, reason = "Maelstrom defines these workloads and topologies")]
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos};

@@ -12,7 +12,6 @@
 //! | `settings` | builds a scenario for the command `maelstrom` |
 //! | `process`, `config` | what all kinds of processes share |
 
-#[doc(hidden)]
 pub mod config;
 #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
 mod elsewhere;
@@ -20,7 +19,6 @@ mod family;
 #[cfg(target_os = "linux")]
 mod native;
 mod node;
-#[doc(hidden)]
 pub mod process;
 mod program;
 mod settings;
@@ -33,11 +31,9 @@ use elsewhere::native;
 use elsewhere::supervised;
 
 pub use node::{Host, entries};
-#[doc(hidden)]
 pub use program::is_module;
 pub use program::{Module, NativeOnly, Runtime};
 pub use settings::{Needs, Settings};
-#[doc(hidden)]
 pub use splitbrain_kernel::files;
 
 /// Returns the protocols for native programs. They are compiled here, because the root crate is built again after every

@@ -14,7 +14,6 @@ pub mod swarm;
 mod text;
 
 pub use file::delays::{DiskSettings, SyncTime};
-#[doc(hidden)]
 pub use file::expect::STRICTER;
 pub use file::expect::{Blocks, Expect};
 pub use file::failures;
@@ -33,7 +32,6 @@ pub use load::builder::ScenarioBuilder;
 pub use load::design;
 pub use load::fault::sentence::Sentence;
 pub use load::fault::verbs::OTHER_VERBS;
-#[doc(hidden)]
 pub use load::isolation;
 pub use load::names::check_catchers;
 pub use load::overlay::{apply_override, apply_value, set_value, value_of_text};

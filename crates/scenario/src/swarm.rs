@@ -71,7 +71,6 @@ pub struct Swarm {
     /// The plans under which the protocol guarantees nothing.
     not_under: &'static [&'static str],
     /// The exhaustive search, if a hunt makes it in place of a plan.
-    #[doc(hidden)]
     pub explorer: Option<Arc<Explorer>>,
 }
 
@@ -91,7 +90,6 @@ impl Swarm {
     ///
     /// # Errors
     /// If the scenario itself is invalid.
-    #[doc(hidden)]
     pub fn with_scenario(&self, scenario: Scenario) -> Result<Self, ScenarioError> {
         Ok(Swarm::sharing(scenario, self.choices.clone(), self.prepare.clone())?
             .with_signs(self.signs)
@@ -126,7 +124,6 @@ impl Swarm {
     }
 
     /// Adds [`Protocol::NOT_UNDER`](splitbrain_core::node::Protocol::NOT_UNDER).
-    #[doc(hidden)]
     #[must_use]
     pub fn not_under(self, plans: &'static [&'static str]) -> Self {
         Swarm { not_under: plans, ..self }
@@ -155,7 +152,6 @@ impl Swarm {
     }
 
     /// Returns whether the first draw for a seed keeps the clients and the network of the scenario.
-    #[doc(hidden)]
     pub fn is_ordinary(&self, seed: u64) -> bool {
         self.attempts(seed).next().is_some_and(|draws| draws.are_ordinary())
     }
@@ -166,7 +162,6 @@ impl Swarm {
     }
 
     /// Prepares that scenario again with other overrides, unless they make it invalid.
-    #[doc(hidden)]
     pub fn plain_with(&self, overrides: &[String]) -> Option<Box<Prepared>> {
         let is_same = overrides == self.scenario.overrides;
         let scenario = if is_same { self.scenario.clone() } else { self.scenario.with_overrides(overrides).ok()? };

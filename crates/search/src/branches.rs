@@ -17,7 +17,6 @@ use trunk::{Change, Link, Trunk, keeps_past};
 use words::{Described, parse};
 
 pub use intervention::{Intervention, MessageChange};
-#[doc(hidden)]
 pub use what_if::WhatIf;
 
 const FIXED: &str = "the steps of a schedule are all fixed: expected a scenario with faults";
@@ -31,19 +30,22 @@ pub struct Branches {
     recorded: Vec<Recorded>,
 }
 
-#[doc(hidden)]
+/// A run that has the interventions of its parent, and its own.
 #[derive(Default)]
 pub struct Branch {
+    /// The number of the branch that it continues.
     pub parent: u32,
     changes: Vec<Change>,
     /// `None` before its first run.
     pub outcome: Option<Outcome>,
 }
 
-#[doc(hidden)]
+/// The run of a branch, with its trace.
 pub struct Recorded {
     branch: u32,
+    /// The scenario with all interventions of the branch.
     pub ready: Box<Prepared>,
+    /// The result of the run.
     pub finished: Finished,
 }
 
@@ -60,7 +62,6 @@ pub struct Outcome {
     /// The digest of the run.
     pub digest: String,
     /// The name of the check that is violated.
-    #[doc(hidden)]
     pub violated: Option<&'static str>,
     violated_at: Option<Nanos>,
 }
@@ -103,7 +104,6 @@ pub fn branches(entry: &Entry, scenario: Scenario, seed: u64) -> Result<Branches
 }
 
 /// Does the same, but also takes a schedule, which then allows no branch.
-#[doc(hidden)]
 pub fn shown(entry: &Entry, scenario: Scenario, seed: u64) -> Result<Branches, ScenarioError> {
     let trunk = Trunk::new(entry, entry.load(scenario)?.declared().clone(), seed);
     let branches = [(Branches::TRUNK, Branch::default())].into_iter().collect();
@@ -183,7 +183,6 @@ impl Branches {
     }
 
     /// Returns the interventions of a branch as JSON, for [`Branches::restore`].
-    #[doc(hidden)]
     pub fn interventions(&self, branch: u32) -> Result<String, String> {
         let changes = self.get(branch)?.changes.clone();
         let demanding = self.trunk.is_demanding;
@@ -191,7 +190,6 @@ impl Branches {
     }
 
     /// Adds one branch for each intervention, and returns the last.
-    #[doc(hidden)]
     pub fn restore(&mut self, interventions: &str) -> Result<u32, String> {
         let link = if interventions.trim_start().starts_with('[') {
             json_of(interventions).map(Link::of_former)
@@ -212,18 +210,17 @@ impl Branches {
         Ok(branch)
     }
 
-    #[doc(hidden)]
+    /// Returns all branches, by number.
     pub fn all(&self) -> &SortedMap<u32, Branch> {
         &self.branches
     }
 
     /// Returns the expectations of all branches but the trunk.
-    #[doc(hidden)]
     pub fn expectations(&self) -> &Expect {
         &self.trunk.of_branches
     }
 
-    #[doc(hidden)]
+    /// Runs a branch and records its trace.
     pub fn record(&mut self, branch: u32) -> Result<&Recorded, String> {
         // The latest run can be that of a removed branch.
         self.get(branch)?;
@@ -239,7 +236,6 @@ impl Branches {
     }
 
     /// Frees older recordings. That takes a while, so an interactive caller does it between two requests.
-    #[doc(hidden)]
     pub fn tidy_up(&mut self) {
         self.recorded.drain(..self.recorded.len().saturating_sub(1));
     }

@@ -46,7 +46,6 @@ pub trait Actor: Clone + Debug + Eq + Hash + 'static {
     }
 
     /// Returns the part that the node plays now, such as `leader`. Faults can aim at its changes.
-    #[doc(hidden)]
     fn present_role(&self) -> Option<&str> {
         None
     }
@@ -210,7 +209,6 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
 }
 
 /// What an interpreter needs in addition.
-#[doc(hidden)]
 impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
     pub(crate) fn new(inner: &'c mut Context<'a, Host<A>>) -> Self {
         Cx { inner, failure: None }
@@ -235,6 +233,7 @@ impl<'c, 'a, A: Actor> Cx<'c, 'a, A> {
         }
     }
 
+    /// Returns the time, although the node does not count as one that reads its clock.
     pub fn now_unread(&self) -> Nanos {
         self.inner.now_unread()
     }

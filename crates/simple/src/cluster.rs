@@ -60,7 +60,7 @@ impl<A: Actor> Cluster<A> {
         self.property(Kind::Eventually, name, Arc::new(move |nodes| Ok(holds(nodes))))
     }
 
-    #[doc(hidden)]
+    /// Adds a property whose condition can end in an error. This is for the interpreter of scripts.
     pub fn property(mut self, kind: Kind, name: &str, holds: Condition<Nodes<A>>) -> Self {
         self.setup.properties.push(Property { kind, name: intern(name) });
         self.conditions.push(holds);
@@ -217,7 +217,7 @@ impl<A: Actor> Cluster<A> {
         self.fallible_constraint(Arc::new(move |node| Ok(within(node))))
     }
 
-    #[doc(hidden)]
+    /// Sets a constraint that can end in an error. This is for the interpreter of scripts.
     pub fn fallible_constraint(mut self, within: Condition<A>) -> Self {
         self.constraint = Some(within);
         self

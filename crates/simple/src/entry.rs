@@ -93,8 +93,8 @@ impl<A: Actor> Cluster<A> {
 }
 
 /// What only an interpreter knows about its actor.
-#[doc(hidden)]
 impl<A: Actor> Cluster<A> {
+    /// Sets the faults that the nodes rule out.
     pub fn assuming(mut self, assumes: Assumptions) -> Self {
         self.setup.assumes = assumes;
         self
@@ -118,11 +118,13 @@ impl<A: Actor> Cluster<A> {
         self
     }
 
+    /// Sets whether the properties can look at the requests so far.
     pub fn keeping_history(mut self, is_kept: bool) -> Self {
         self.setup.shape.keeps_history = is_kept;
         self
     }
 
+    /// Sets what observes the fields that a script reads and writes.
     pub fn watched_by(mut self, watch: Watch, reader: Reader<A>) -> Self {
         (self.setup.watch, self.reader) = (Some(watch), Some(reader));
         self

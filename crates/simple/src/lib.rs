@@ -29,15 +29,10 @@ mod view;
 pub use actor::{Actor, Cx};
 pub use cluster::Cluster;
 pub use entry::{Mistake, actor_entry, entry_of};
-#[doc(hidden)]
 pub use evidence::{Origin, Reading};
-#[doc(hidden)]
 pub use family::LEADING_ROLES;
-#[doc(hidden)]
 pub use history::{Call, Status};
-#[doc(hidden)]
 pub use host::Written;
 pub use nodes::Nodes;
 pub use outcome::{Failure, FailureKind, Passed};
-#[doc(hidden)]
 pub use requests::Request;

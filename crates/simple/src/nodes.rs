@@ -49,7 +49,7 @@ impl<A> Nodes<A> {
         self.disks[self.index_of(id)].as_deref()
     }
 
-    #[doc(hidden)]
+    /// Returns the requests so far. Only the properties of scripts have them.
     pub fn history(&self) -> &[Rc<Call<A>>] {
         &self.history.calls
     }

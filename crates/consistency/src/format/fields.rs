@@ -33,10 +33,8 @@ pub struct Notes {
     /// The first line whose time is earlier than one above it.
     pub first_early: Option<u32>,
     /// The last line, if it was skipped because it ends in the middle of an event.
-    #[doc(hidden)]
     pub cut_line: Option<u32>,
     /// The meanings of the fields.
-    #[doc(hidden)]
     pub layout: Layout,
     /// Whether each line is a whole operation. The first one decides.
     pub(super) has_whole_operations: Option<bool>,

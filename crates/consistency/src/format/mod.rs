@@ -9,7 +9,6 @@ mod convert;
 pub mod edn;
 mod fields;
 mod independent;
-#[doc(hidden)]
 pub mod jepsen_log;
 mod json;
 pub mod json_lines;
@@ -21,7 +20,6 @@ mod promise;
 mod read;
 mod sessions;
 mod stamp;
-#[doc(hidden)]
 pub mod streamed;
 mod ties;
 mod times;
@@ -30,9 +28,7 @@ mod write;
 
 pub use convert::converted;
 pub use fields::Notes;
-#[doc(hidden)]
 pub use layout::{Layout, UnknownField};
-#[doc(hidden)]
 pub use meaning::Meaning;
 pub use own_transactions::only_lists;
 pub use promise::promised;

@@ -118,7 +118,6 @@ pub struct Reader<R> {
     /// Whether times may contradict the order of the lines. See [`Reader::sorted`].
     pub allows_any_times: bool,
     /// Whether to skip a last line that ends in the middle of an event, as after a kill.
-    #[doc(hidden)]
     pub skips_cut_line: bool,
     timeline: Timeline,
     /// The times of the events, if the lines are whole operations.
@@ -242,7 +241,6 @@ impl<R: Read> Reader<R> {
     ///
     /// # Errors
     /// See [`Reader::sorted`] and [`Reader::history`].
-    #[doc(hidden)]
     pub fn history_by_time(&self, events: Vec<Event>) -> Result<History, BadLine> {
         if !self.sorted_times.is_empty() {
             return self.history(events);

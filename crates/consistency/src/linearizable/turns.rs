@@ -75,7 +75,6 @@ pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Pa
 ///
 /// # Errors
 /// Returns the errors of [`translate`](super::translate::translate).
-#[doc(hidden)]
 pub fn judge_history(history: &History, model: Model, limits: Limits) -> Result<(usize, CheckedHistory), BadLine> {
     let (objects, mut steps) = (objects(history, model)?, 0);
     for object in objects.iter().filter(|object| object.places.len() >= LONG) {

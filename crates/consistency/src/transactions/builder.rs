@@ -24,8 +24,8 @@ pub struct Builder {
 }
 
 /// A step on a list of numbers, with the name of its key.
-#[doc(hidden)]
 pub enum ListStep<'a> {
+    /// An append of this number.
     Append(&'a str, u64),
     /// A read, with its result if that is known.
     Read(&'a str, Option<Vec<u64>>),
@@ -118,7 +118,6 @@ impl Builder {
     }
 
     /// Adds a transaction on lists of numbers, which need not be formatted.
-    #[doc(hidden)]
     pub fn add_on_lists(
         &mut self,
         process: u64,

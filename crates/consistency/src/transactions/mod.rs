@@ -43,7 +43,6 @@ mod search;
 
 pub use anomaly::{Anomaly, Kind, SCOPES, Scope};
 pub use builder::Builder;
-#[doc(hidden)]
 pub use builder::ListStep;
 pub use finding::{Edge, Finding};
 pub use history::{Ending, History, Seen, Shape, Span, Step};

@@ -19,14 +19,17 @@ pub struct Lookup<K, V>(IndexMap<K, V, FxBuildHasher>);
 pub struct Entry<'m, K, V>(indexmap::map::Entry<'m, K, V>);
 
 impl<K, V> Lookup<K, V> {
+    /// Creates an empty map.
     pub fn new() -> Self {
         Lookup(IndexMap::default())
     }
 
+    /// Returns the number of keys.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
+    /// Returns whether it has no key.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -56,6 +59,7 @@ impl<K, V> Lookup<K, V> {
 }
 
 impl<K: Eq + Hash, V> Lookup<K, V> {
+    /// Returns the value of a key.
     pub fn get<Q: Eq + Hash + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -63,10 +67,12 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
         self.0.get(key)
     }
 
+    /// Returns the value of a key, to change it.
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
         self.0.get_mut(key)
     }
 
+    /// Returns whether it has this key.
     pub fn contains_key<Q: Eq + Hash + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -74,10 +80,12 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
         self.0.contains_key(key)
     }
 
+    /// Sets the value of a key, and returns the earlier one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         self.0.insert(key, value)
     }
 
+    /// Removes a key, and returns its value.
     pub fn remove(&mut self, key: &K) -> Option<V> {
         self.0.swap_remove(key)
     }
@@ -87,6 +95,7 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
         self.0.retain(|key, value| keep(key, value));
     }
 
+    /// Returns the place of a key, with or without a value.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         Entry(self.0.entry(key))
     }

@@ -8,18 +8,22 @@ use std::hash::Hash;
 pub struct LookupSet<T: Eq + Hash>(Lookup<T, ()>);
 
 impl<T: Eq + Hash> LookupSet<T> {
+    /// Creates an empty set.
     pub fn new() -> Self {
         LookupSet(Lookup::new())
     }
 
+    /// Returns the number of elements.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
+    /// Returns whether it has no element.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
+    /// Returns whether it has this element.
     pub fn contains(&self, element: &T) -> bool {
         self.0.contains_key(element)
     }

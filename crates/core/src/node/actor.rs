@@ -1,5 +1,7 @@
 //! All that the simulator knows about the nodes of a user's own design: an actor in Rust, or a script.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 mod usage;
 
 pub use usage::{Review, Site, Usage, Use, Watch, Watcher};

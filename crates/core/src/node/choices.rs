@@ -36,7 +36,6 @@ impl Choices {
     }
 
     /// Changes all random choices from now on. Those from a list stay the same.
-    #[doc(hidden)]
     pub fn rekey(&mut self, salt: u64) {
         match self {
             Choices::Seeded(stream) | Choices::Changed { stream, .. } => stream.rekey(salt),
@@ -45,7 +44,6 @@ impl Choices {
     }
 
     /// Returns the new results that were never used, with the numbers of their choices.
-    #[doc(hidden)]
     pub fn unused(&self) -> Vec<(u64, u64)> {
         match self {
             Choices::Changed { results, .. } => results.iter().map(|(number, result)| (*number, *result)).collect(),

@@ -81,21 +81,18 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     /// Adds what the machine of an external program needs.
-    #[doc(hidden)]
     #[inline(always)]
     pub fn within(self, surroundings: &'a Surroundings) -> Self {
         Context { surroundings: Some(surroundings), ..self }
     }
 
     /// Returns that.
-    #[doc(hidden)]
     pub fn surroundings(&self) -> Option<&'a Surroundings> {
         self.surroundings
     }
 
     /// Returns the salt for the hash function that places keys. All nodes of a run have the same one. It is the seed if
     /// the protocol sets `USES_SALT`, and otherwise 0.
-    #[doc(hidden)]
     pub fn salt(&self) -> u64 {
         self.surroundings.map_or(0, |surroundings| surroundings.salt)
     }
@@ -127,7 +124,6 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     /// Returns the same time for an interpreter, which calls [`Context::now`] afterwards if its script has used it.
-    #[doc(hidden)]
     pub fn now_unread(&self) -> Nanos {
         self.env.now
     }
@@ -251,7 +247,6 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Emits a copy of the node's memory at the end of a handler. It becomes the first effect of the step, because the
     /// memory has changed before any effect is carried out. See `FamilySpec::is_snapshot`.
-    #[doc(hidden)]
     pub fn snapshot(&mut self, fact: Fact<N>) {
         self.env.effects.insert(0, Effect::Fact(fact));
     }
@@ -308,7 +303,6 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     /// Adds a line of an external program or its machine to the trace. Its family has a fact for such lines.
-    #[doc(hidden)]
     pub fn log_as(&mut self, kind: LogKind, text: impl FnOnce() -> String)
     where
         Fact<N>: From<LogLine>,
@@ -319,7 +313,6 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     /// Returns whether the run keeps what [`Context::log_as`] gets.
-    #[doc(hidden)]
     pub fn is_recorded(&self) -> bool {
         self.env.note_choices
     }

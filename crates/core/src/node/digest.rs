@@ -56,7 +56,6 @@ impl Digest {
     }
 
     /// Does what [`Digest::of`] does with many bytes. It is compiled here, so it is quick in every crate.
-    #[doc(hidden)]
     #[inline(never)]
     pub fn of_bytes(bytes: &[u8]) -> u128 {
         Digest::of(bytes)

@@ -3,6 +3,8 @@
 //! The engine tells such a node about the [`Event`]s of its machine, and shows it its [`Surroundings`]. The node tells
 //! the [`Monitor`] about obstacles, and the trace about the [`LogKind`] of each line.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use super::failpoints::SharedFailpoints;
 use super::monitor::Monitor;
 use super::order::Order;

@@ -3,6 +3,8 @@
 //!
 //! Arming is no step of a node, so a run stays exactly the same until a failpoint strikes.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use super::places::{CallKind, Place, PlaceId, matches_pattern};
 use super::{Nanos, NodeId, SortedSet};
 use crate::spec::evidence::Evidence;
@@ -27,6 +29,7 @@ pub enum Side {
 }
 
 impl Side {
+    /// Returns its name in a scenario.
     pub fn word(self) -> &'static str {
         match self {
             Side::Before => "before",
@@ -56,6 +59,7 @@ pub enum FailpointAction {
 }
 
 impl FailpointAction {
+    /// Returns its name in a scenario.
     pub fn word(self) -> &'static str {
         match self {
             FailpointAction::Kill => "kill",
@@ -67,6 +71,7 @@ impl FailpointAction {
         }
     }
 
+    /// Returns whether it cuts the power, so that unsynced data can be lost.
     pub fn is_power_failure(self) -> bool {
         matches!(self, FailpointAction::Crash | FailpointAction::CrashAll)
     }

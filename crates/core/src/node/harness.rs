@@ -28,9 +28,8 @@ pub struct Harness {
     /// of faults and operations.
     pub runs_servers: bool,
     /// Whether the nodes have processes that the fault `kill` can end.
-    #[doc(hidden)]
     pub has_processes: bool,
-    #[doc(hidden)]
+    /// What the nodes can do if they run real programs.
     pub abilities: super::external::Abilities,
     /// Why no leader is ever known although the family has leaders. Plans then hit random nodes instead, and a scenario
     /// must not target one.
@@ -42,58 +41,45 @@ pub struct Harness {
     /// The nodes that the targets `leader` and `follower` mean, if the family has no leader of the whole cluster.
     pub leaders: Option<Leaders>,
     /// The sets of nodes that can replace each other, unless all can. A `follower` is in that of the leader.
-    #[doc(hidden)]
     pub peers: Vec<Vec<NodeId>>,
     /// The nodes that facts and violations call by another name, such as `s2`.
     pub aliases: Vec<(NodeId, String)>,
     /// The letters of short names, each with the noun that reports use instead: `t3` is term 3. With `None`, reports
     /// leave all texts of the protocol as they are.
-    #[doc(hidden)]
     pub notation: Option<&'static [(char, &'static str)]>,
     /// A key of `config` that plans an action, and its time. Splitbrain warns if the run is too short for it.
     pub planned: Option<(&'static str, Nanos)>,
     /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.
     pub ignores_deposed_leaders: bool,
     /// The nodes that notice no offset or jump of their clocks.
-    #[doc(hidden)]
     pub with_monotonic_clocks: Vec<NodeId>,
     /// The nodes that go on while their disks are stalled or slow.
-    #[doc(hidden)]
     pub ignoring_slow_disks: Vec<NodeId>,
     /// Whether a leader can have a lower term than its predecessor, because new members have promised nothing yet.
-    #[doc(hidden)]
     pub terms_can_fall: bool,
     /// The key of `config` whose `sets` the fault `members` replaces, if this configuration has an administrator.
-    #[doc(hidden)]
     pub administrator: Option<&'static str>,
     /// The time after which a leader gives up a transfer of its role. `None` if it takes no such order.
-    #[doc(hidden)]
     pub transfer_timeout: Option<Nanos>,
     /// The change of `config` with which an operator starts a node on a new disk, as JSON.
-    #[doc(hidden)]
     pub on_new_disk: Option<&'static str>,
     /// The checks that a swarm adds, because the protocol keeps them although its family does not demand it.
-    #[doc(hidden)]
     pub stricter_checks: &'static [&'static str],
     /// The default workload, unless it is the demanding one.
-    #[doc(hidden)]
     pub plain_workload: Option<super::workload::PlainWorkload>,
-    #[doc(hidden)]
+    /// The settings that a measure needs to show anything. A chart adds them if its scenario lacks them.
     pub measure_needs: &'static [super::workload::MeasureNeeds],
     /// `None` unless the nodes are actors.
-    #[doc(hidden)]
     pub design: Option<super::actor::Design>,
 }
 
 impl Harness {
     /// Returns what observes the names in the code of the nodes, if no compiler has checked them.
-    #[doc(hidden)]
     pub fn watcher(&self) -> Option<&dyn super::actor::Watcher> {
         Some(&*self.design.as_ref()?.watch.as_ref()?.0)
     }
 
     /// Returns the faults that the nodes rule out.
-    #[doc(hidden)]
     pub fn assumptions(&self) -> super::actor::Assumptions {
         self.design.as_ref().map(|design| design.assumes).unwrap_or_default()
     }

@@ -1,5 +1,7 @@
 //! What the programs of a run take from the host, as a failure file records it.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

@@ -6,17 +6,25 @@
 use crate::node::{Fact, Hosts, Node, NodeId, Record};
 
 /// The items of [`Hosts`] for the host `N` and the part `P`, on a marker type.
-#[doc(hidden)]
 pub trait Hosting<N: Node, P: Node> {
+    /// Tells the parts of one node apart.
     type Key: Copy;
 
+    /// Returns the configuration of a part.
     fn part_config(key: Self::Key, config: &N::Config) -> &P::Config;
+    /// Returns the number of nodes in the part's cluster.
     fn part_nodes(key: Self::Key, config: &N::Config, nodes: u32) -> u32;
+    /// Returns the node of the host at which the part's cluster begins.
     fn first_node(key: Self::Key, config: &N::Config, nodes: u32) -> NodeId;
+    /// Returns the part's data on the host's disk.
     fn part_stable(key: Self::Key, stable: &mut N::Stable) -> &mut P::Stable;
+    /// Wraps a message of the part.
     fn message(key: Self::Key, message: P::Message, stable: &N::Stable) -> N::Message;
+    /// Wraps a timer of the part.
     fn timer(key: Self::Key, timer: P::Timer) -> N::Timer;
+    /// Wraps a record of the part.
     fn record(key: Self::Key, record: Record<P>) -> Record<N>;
+    /// Wraps a fact of the part, or drops it.
     fn fact(key: Self::Key, fact: Fact<P>) -> Option<Fact<N>>;
 }
 

@@ -36,7 +36,6 @@ impl NodeId {
     }
 
     /// Returns the node if a cluster of `nodes` has it, and otherwise an error message.
-    #[doc(hidden)]
     pub fn in_cluster(self, nodes: u32) -> Result<Self, String> {
         if self.index() >= nodes as usize {
             return Err(format!("unknown node {self}, expected n1 to n{nodes}"));
@@ -152,7 +151,6 @@ pub use debug_is_inner;
 
 /// Returns the names of the variants of an enum, and does not compile if the list lacks one. Those after a semicolon
 /// wrap the messages of a part, and are left out.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! kinds_of {
     ($name:ty: $($kind:ident)+ $(; $($wrapper:ident)+)?) => {{
@@ -181,7 +179,6 @@ debug_is_display!(NodeId, ClientId, RequestId);
 serialised_as_text!(NodeId, ClientId, RequestId);
 
 /// Parses a name such as `n3` or `c3`: the letter and a number from 1.
-#[doc(hidden)]
 pub fn parse_numbered(text: &str, letter: char, what: &str) -> Result<u32, String> {
     let wrong =
         || format!("`{text}` is not a valid {what}: expected `{letter}` and a number from 1, such as `{letter}3`");

@@ -1,5 +1,7 @@
 //! A request to stop a run and look inside its machines, and what that has shown.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use super::{Nanos, NodeId};
 use std::cell::{Cell, RefCell};
 use std::path::PathBuf;

@@ -1,5 +1,7 @@
 //! What the caller of a run shares with the nodes and supervisors of external programs.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use super::host::{Access, Inputs};
 use super::inspection::Inspection;
 use super::{Context, Nanos, Node, NodeId};

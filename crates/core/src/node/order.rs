@@ -15,7 +15,14 @@ pub enum Order {
     /// Runs the action with this name.
     Act(&'static str),
     /// Damages one of the files that match a pattern. The random number selects the file, and the place in it.
-    Damage { files: &'static str, how: Harm, draw: u32 },
+    Damage {
+        /// The pattern of the files.
+        files: &'static str,
+        /// What happens to the file.
+        how: Harm,
+        /// The random number.
+        draw: u32,
+    },
     /// Asks the leader to hand its role over to this node.
     Transfer(NodeId),
 }
@@ -49,13 +56,12 @@ pub enum StopSignal {
 }
 
 impl StopSignal {
-    #[doc(hidden)]
+    /// Returns whether it is the default, SIGTERM.
     pub fn is_usual(&self) -> bool {
         *self == StopSignal::Term
     }
 
     /// Returns its number on Linux.
-    #[doc(hidden)]
     pub fn number(self) -> i32 {
         match self {
             StopSignal::Hup => 1,
@@ -91,6 +97,7 @@ pub enum Harm {
 }
 
 impl Harm {
+    /// Returns its name in a scenario.
     pub fn word(self) -> &'static str {
         match self {
             Harm::Flip => "flip",

@@ -99,7 +99,6 @@ impl<N: Node> Context<'_, N> {
     }
 
     /// Runs a handler of a part that `H` describes. See [`Context::lend`] for its effects and replies.
-    #[doc(hidden)]
     pub fn lend_through<H: Hosting<N, P>, P: Node, T>(
         &mut self,
         key: H::Key,
@@ -132,7 +131,6 @@ impl<N: Node> Context<'_, N> {
 
     /// Runs a handler of a node with the same disk, and lets `convert` change or drop each of its effects. The handler
     /// reads the time that `clock` computes from that of this node. Tests use this to sabotage a protocol.
-    #[doc(hidden)]
     pub fn intercept<P: Node<Stable = N::Stable>>(
         &mut self,
         config: &P::Config,

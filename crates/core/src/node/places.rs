@@ -1,5 +1,7 @@
 //! The places in a program at which a fault can strike: its calls that write, sync, rename, read, send or log.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::spec::escape::QUOTE;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -37,10 +39,12 @@ pub enum CallKind {
 }
 
 impl CallKind {
+    /// Returns whether the call concerns a file.
     pub fn is_on_disk(self) -> bool {
         !matches!(self, CallKind::Send | CallKind::Log)
     }
 
+    /// Returns its name in a scenario.
     pub fn word(self) -> &'static str {
         match self {
             CallKind::Write => "write",
@@ -59,7 +63,7 @@ impl CallKind {
 /// The ID of a place: `p` and eight hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "String", into = "String")]
-pub struct PlaceId(#[doc(hidden)] pub u32);
+pub struct PlaceId(pub u32);
 
 impl fmt::Display for PlaceId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -166,18 +166,15 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     const MEMBERS: Option<MemberKeys> = None;
 
     /// Whether the nodes place keys with the salt of their context, so that each seed has its own placement.
-    #[doc(hidden)]
     const USES_SALT: bool = false;
 
     /// Replaces [`Protocol::disk_groups`] if the groups depend on the salt.
-    #[doc(hidden)]
     fn salted_disk_groups(config: &Self::Config, nodes: u32, salt: u64) -> Vec<Need> {
         let _ = salt;
         Self::disk_groups(config, nodes)
     }
 
     /// Completes the keys of `config` before they are read, with defaults that depend on the size of the cluster.
-    #[doc(hidden)]
     fn complete_config(config: &mut serde_json::Map<String, serde_json::Value>, nodes: u32) {
         let _ = (config, nodes);
     }
@@ -188,7 +185,6 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     }
 
     /// The options that this configuration turns on, and how `explore` sees that they have acted.
-    #[doc(hidden)]
     fn signs(_config: &Self::Config) -> Vec<super::sign::Sign<Self>> {
         Vec::new()
     }
@@ -376,7 +372,6 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     }
 
     /// Returns the kinds of messages as a trace names them, or none if they are not known before a run.
-    #[doc(hidden)]
     fn message_kinds(_: &Self::Config) -> Vec<&'static str> {
         Vec::new()
     }

@@ -67,7 +67,6 @@ pub struct Stream {
 
 impl Stream {
     /// A placeholder that must be replaced before anything is drawn from it.
-    #[doc(hidden)]
     pub const EMPTY: Stream = Stream { key: 0, drawn: 0 };
 
     /// Creates the stream of an entity.
@@ -94,13 +93,11 @@ impl Stream {
     }
 
     /// Returns how many words were drawn in order.
-    #[doc(hidden)]
     pub fn drawn(&self) -> u64 {
         self.drawn
     }
 
     /// Changes all words that are drawn from now on.
-    #[doc(hidden)]
     pub fn rekey(&mut self, salt: u64) {
         self.key = mix(self.key ^ salt);
     }

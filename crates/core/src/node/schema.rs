@@ -3,7 +3,6 @@
 use crate::node::{Chance, Nanos, NodeId, RequestId, Span, duration_pattern};
 
 /// Implements `JsonSchema` for types that parse strings or numbers themselves.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! schemas {
     ($($type:ty, $name:literal, $schema:tt;)*) => { $(

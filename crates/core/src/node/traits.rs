@@ -43,14 +43,12 @@ pub trait Stable: Default + Clone {
     }
 
     /// Returns what a record does to files, so that an explanation can follow the bytes of a lost write.
-    #[doc(hidden)]
     fn file_changes(record: &Self::Record) -> Vec<super::external::FileChange> {
         let _ = record;
         Vec::new()
     }
 
     /// Returns whether a record only describes a page cache. The node then draws its fate at the next start.
-    #[doc(hidden)]
     fn is_of_cache(record: &Self::Record) -> bool {
         let _ = record;
         false
@@ -224,51 +222,43 @@ pub trait Node: Sized + 'static {
     }
 
     /// Returns whether a message grants or refuses what its receiver has asked for. Only pictures use this.
-    #[doc(hidden)]
     fn answer_in(_: &Self::Message) -> Option<bool> {
         None
     }
 
     /// Says what the sender of a message does, in the words of the paper: `asks for votes in term 2`. Explanations show
     /// this instead of the debug text.
-    #[doc(hidden)]
     fn message_in_words(_: &Self::Message) -> Option<String> {
         None
     }
 
     /// Returns the votes that the node is collecting, in a cluster of so many nodes. Only pictures use this.
-    #[doc(hidden)]
     fn votes_so_far(&self, _: &Self::Config, _: u32) -> Option<crate::spec::picture::Votes> {
         None
     }
 
-    /// Returns the JSON that pages show instead of that of the view. The view of an actor is released as a text.
-    #[doc(hidden)]
+    /// Returns the JSON that pages show instead of that of the view, if the view is only a text.
     fn fields_of_view(&self) -> Option<String> {
         None
     }
 
     /// Returns `false` if the node does not lead, even if no fact has said so. Only the story uses this.
-    #[doc(hidden)]
     #[inline(always)]
     fn may_lead(&self) -> bool {
         true
     }
 
     /// Returns the timer that stands for an order, or for an event of the node's machine. It fires without being set.
-    #[doc(hidden)]
     fn timer_for(_: super::external::Event) -> Option<Self::Timer> {
         None
     }
 
     /// Returns the order that such a timer stands for.
-    #[doc(hidden)]
     fn order_of(_: Self::Timer) -> Option<super::order::Order> {
         None
     }
 
     /// Returns the line of a fact from `Context::log_as`. It goes to the trace at once, and nowhere else.
-    #[doc(hidden)]
     #[inline(always)]
     fn line_of(_: &Fact<Self>) -> Option<&super::external::LogLine> {
         None

@@ -41,7 +41,6 @@ pub fn data(text: &str) -> Cow<'_, str> {
 }
 
 /// Begins a quoted line within a sentence, such as one of a server's log. Nothing else in a report starts like this.
-#[doc(hidden)]
 pub const QUOTE: &str = "\n             | ";
 
 /// Escapes a sentence like [`line()`], but leaves each [`QUOTE`] on a line of its own.

@@ -7,7 +7,6 @@
 mod arguments;
 mod text;
 
-#[doc(hidden)]
 pub use arguments::{Argument, AsValue, Probe, split_sentence};
 pub use text::{first_clause, names_in};
 
@@ -83,7 +82,6 @@ pub struct Since(pub u64);
 
 impl Evidence {
     /// Use [`evidence!`].
-    #[doc(hidden)]
     #[cold]
     #[inline(never)]
     pub fn new(kind: impl Into<Cow<'static, str>>, arguments: &[Argument]) -> Self {

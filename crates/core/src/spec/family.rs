@@ -119,7 +119,6 @@ pub enum Leadership {
 }
 
 /// The term of a leader whose protocol does not tell it. The later of two such leaders counts as the successor.
-#[doc(hidden)]
 pub const UNKNOWN_TERM: u64 = u64::MAX;
 
 /// What a fact says about a wait for the decision of others, such as that of a participant in a transaction.
@@ -175,7 +174,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// The names of the operations that a workload can mix. [`Generator::draw`] receives an index into this list.
     const OPERATIONS: &'static [&'static str];
     /// The same list, followed by the operations that occur only if a mix names them.
-    #[doc(hidden)]
     const ALL_OPERATIONS: &'static [&'static str] = Self::OPERATIONS;
     /// The names of the operations that no node can complete alone, whatever it knows. They must appear in
     /// [`FamilySpec::OPERATIONS`].
@@ -200,7 +198,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// Whether the oracle uses [`CheckResults::time`](crate::spec::oracle::CheckResults::time).
     const READS_TIME: bool = false;
     /// Whether its evidence names steps by their numbers.
-    #[doc(hidden)]
     const READS_STEPS: bool = false;
     /// The facts that named plans of faults react to. A plan that needs a missing one does not support the family.
     const FACT_ROLES: FactRoles = FactRoles { append: None, promise: None, lead: None, suspect: None };
@@ -208,7 +205,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// The checks of everything that the clients have seen. They run once, at the end of a run.
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[];
     /// Returns a function that runs the check at an index of [`FamilySpec::HISTORY_CHECKS`]. Its calls can share work.
-    #[doc(hidden)]
     fn history_checker(history: &History<Self>) -> impl FnMut(usize) -> Checked {
         |place| (Self::HISTORY_CHECKS[place].check)(history)
     }
@@ -217,7 +213,7 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// The names of the measures that also see the read-back, because they ask what is left at the end.
     const MEASURED_WITH_READ_BACK: &'static [&'static str] = &[];
 
-    #[doc(hidden)]
+    /// What the engine must know if the nodes are machines with real programs. Other families keep `None`.
     const MACHINES: Option<super::machines::Machines<Self>> = None;
 
     /// The memory of the checks.
@@ -229,7 +225,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn fact_kind(fact: &Self::Fact) -> usize;
     /// Says what a node does when it emits a fact: `votes for n2`. Explanations show this instead of the debug text.
     /// The text is empty for a fact that is routine.
-    #[doc(hidden)]
     fn fact_in_words(_node: NodeId, _fact: &Self::Fact) -> Option<String> {
         None
     }
@@ -245,7 +240,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     }
     /// Returns whether the fact is a copy of the node's memory, emitted with `Context::snapshot`. Such a fact
     /// claims nothing about the disk, so it does not wait for a sync. Traces leave it out.
-    #[doc(hidden)]
     #[inline]
     fn is_snapshot(fact: &Self::Fact) -> bool {
         let _ = fact;
@@ -278,12 +272,10 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     }
     /// Returns whether these nodes can serve every request if all others never return. They already satisfy
     /// [`Protocol::needs`](crate::node::Protocol::needs).
-    #[doc(hidden)]
     fn suffice_for_good(oracle: &Self::Oracle, nodes: &[bool]) -> bool {
         Self::suffice(oracle, nodes)
     }
     /// Returns whether a node takes part in decisions now. The target `follower` prefers those that do.
-    #[doc(hidden)]
     fn is_voter(oracle: &Self::Oracle, node: NodeId) -> bool {
         let _ = (oracle, node);
         true
@@ -308,7 +300,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
         Self::serves(reply)
     }
     /// Returns whether this is the result of a read that has found no data.
-    #[doc(hidden)]
     fn finds_nothing(reply: &Self::Reply) -> bool {
         let _ = reply;
         false
@@ -346,7 +337,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
         Vec::new()
     }
     /// Returns what finds the lost writes of a run. With `None`, the default, only [`Oracle::counted`] can list them.
-    #[doc(hidden)]
     fn write_tracker(config: Option<&Value>) -> Option<Box<dyn WriteTracker<Self>>> {
         let _ = config;
         None
@@ -389,7 +379,6 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     }
 
     /// Returns the number of earlier writes that the client of an operation claims to have seen.
-    #[doc(hidden)]
     fn writes_seen(op: &Self::Op) -> u64 {
         let _ = op;
         0

@@ -1,5 +1,7 @@
 //! The part of a family that only real servers need.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::node::{Family, Nanos};
 use crate::spec::evidence::Evidence;
 use crate::spec::family::ReadBack;

@@ -11,18 +11,14 @@ pub mod family;
 pub mod field;
 pub mod history;
 pub mod history_check;
-#[doc(hidden)]
 pub mod losses;
-#[doc(hidden)]
 pub mod machines;
 pub mod measure;
 pub mod names;
 pub mod oracle;
-#[doc(hidden)]
 pub mod outline;
 pub mod pattern;
 pub mod picture;
-#[doc(hidden)]
 pub mod salt;
 pub mod scoped;
 pub mod sheet;

@@ -8,7 +8,6 @@ pub fn meant<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
 }
 
 /// Returns a regular expression for a name with letters of any case, without anchors. JSON Schema has no flag for that.
-#[doc(hidden)]
 pub fn any_case(name: &str) -> String {
     let mut pattern = String::new();
     for c in name.chars() {
@@ -69,7 +68,6 @@ pub fn unknown(what: &str, name: &str, allowed: &[&str]) -> String {
 
 /// Returns the allowed name from which `found` differs by one slip of the fingers, after its first letter. A word that
 /// is merely similar may mean something else: `block` is no `clock`.
-#[doc(hidden)]
 pub fn slip_of<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
     allowed.iter().copied().find(|name| name.get(..1) == found.get(..1) && strsim::osa_distance(found, name) == 1)
 }

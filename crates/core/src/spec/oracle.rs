@@ -46,7 +46,6 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
         let _ = config;
     }
     /// Receives the keys of the configuration that a fault changes at a node, as a JSON object.
-    #[doc(hidden)]
     fn reconfigured(&mut self, _: NodeId, _: &str) {}
     /// Observes an event and reports every check to `results`. The cost must not grow with the length of the run.
     fn observe(&mut self, seen: &Observed<F>, results: &mut CheckResults);
@@ -80,7 +79,6 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
         Ok(())
     }
     /// Answers the same question without a description. The engine asks after every step, until the answer is yes.
-    #[doc(hidden)]
     fn is_at_rest(&self, survivors: &[bool]) -> bool {
         self.is_quiescent(survivors).is_ok()
     }
@@ -113,12 +111,10 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     }
     /// Names something that the cluster should have finished, if all nodes have been calm for the protocol's
     /// [`due_bound`](crate::node::Protocol::due_bound). Unlike quiescence, this must hold while clients work.
-    #[doc(hidden)]
     fn unfinished(&self) -> Option<Evidence> {
         None
     }
     /// Returns the change of members that an administrator wants for good, if it is open and its nodes work.
-    #[doc(hidden)]
     fn open_change(&self, works: &[bool]) -> Option<OpenChange> {
         let _ = works;
         None
@@ -126,7 +122,6 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
 }
 
 /// The state of a change of members at one moment. Two such states show whether it is stuck.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenChange {
     /// The wanted members and the present ones, in words.
@@ -135,8 +130,9 @@ pub struct OpenChange {
     pub step: u64,
     /// The longest time in which the administrator acts, and each node speaks.
     pub pause: Nanos,
-    /// The number of committed items, and how far the slowest wanted member is from the end of the log.
+    /// The number of committed items.
     pub committed: u64,
+    /// How far the slowest wanted member is from the end of the log.
     pub lag: u64,
 }
 
@@ -181,7 +177,7 @@ pub struct Time {
 }
 
 impl Time {
-    #[doc(hidden)]
+    /// Creates the time of a step from the true time and the clock of its node.
     pub fn new(now: Nanos, clock: Nanos, clocks_are_true: bool) -> Self {
         Time { now, clock, clocks_are_true }
     }
@@ -260,13 +256,11 @@ impl CheckResults {
     }
 
     /// Returns whether the scenario or the protocol has turned off the check with this name.
-    #[doc(hidden)]
     pub fn is_excepted(&self, name: &str) -> bool {
         self.except.iter().any(|excepted| excepted == name)
     }
 
     /// Returns whether the invariant at this index counts.
-    #[doc(hidden)]
     #[inline]
     pub fn is_on(&self, place: usize) -> bool {
         self.counters[place].enabled
@@ -274,7 +268,6 @@ impl CheckResults {
 
     /// Runs the checks of another family inside an oracle, without counting them. Returns the first violation: the
     /// index of its invariant in `table`, and the evidence.
-    #[doc(hidden)]
     #[inline]
     pub fn nested(&mut self, table: &[Invariant], check: impl FnOnce(&mut Self)) -> Option<(usize, Evidence)> {
         let nested = self.nested.get_or_insert_default();
@@ -296,13 +289,12 @@ impl CheckResults {
     }
 
     /// Returns the true time if all clocks show it, so that timers and the times in facts can be compared with it.
-    #[doc(hidden)]
     #[inline]
     pub fn true_time(&self) -> Option<Nanos> {
         self.time.filter(|time| time.clocks_are_true).map(|time| time.now)
     }
 
-    #[doc(hidden)]
+    /// Sets the time of the current step. The engine calls this.
     #[inline]
     pub fn set_time(&mut self, time: Option<Time>) {
         self.time = time;
@@ -355,13 +347,11 @@ impl CheckResults {
     }
 
     /// Ends the run as undecided, unless a check has already failed. The exhaustive search does not support this.
-    #[doc(hidden)]
     pub fn give_up(&mut self, why: String) {
         self.violated.get_or_insert((Self::GIVEN_UP, why.into()));
     }
 
     /// The index in [`CheckResults::violated`] after [`CheckResults::give_up`].
-    #[doc(hidden)]
     pub const GIVEN_UP: usize = usize::MAX;
 
     /// Adds successful checks of the invariant at index `place` that were counted elsewhere.

@@ -1,5 +1,7 @@
 //! The constants of a family as a value, for code that is compiled once for all families.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::node::external::Operations;
 use crate::node::{Harness, Leaders};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Invariant};

@@ -1,7 +1,7 @@
 //! Patterns that match facts, as written in scenarios: `Elected`, `Elected x2`, `Voted{candidate: n2}`.
 
 use crate::node::{NodeId, deserialised_from_text, serialised_as_text};
-use crate::spec::family::{FactShape, FamilySpec};
+use crate::spec::family::FactShape;
 use crate::spec::field::has_form;
 use crate::spec::names::unknown;
 use serde::Serialize;
@@ -25,11 +25,6 @@ impl Pattern {
     ///
     /// # Errors
     /// Returns a sentence that names the value found and the values allowed.
-    pub fn check<F: FamilySpec>(&self, nodes: u32) -> Result<(), String> {
-        self.check_in(F::FACTS, nodes)
-    }
-
-    #[doc(hidden)]
     pub fn check_in(&self, facts: &[FactShape], nodes: u32) -> Result<(), String> {
         if self.times == 0 {
             return Err(format!("`{self}` is always met: expected `x1` or more; only `at-most` takes `x0`"));
@@ -41,11 +36,6 @@ impl Pattern {
     ///
     /// # Errors
     /// Returns a sentence that names the value found and the values allowed.
-    pub fn check_limit<F: FamilySpec>(&self, nodes: u32) -> Result<(), String> {
-        self.check_limit_in(F::FACTS, nodes)
-    }
-
-    #[doc(hidden)]
     pub fn check_limit_in(&self, facts: &[FactShape], nodes: u32) -> Result<(), String> {
         let names: Vec<&str> = facts.iter().map(|shape| shape.name).collect();
         let Some(shape) = facts.iter().find(|shape| shape.name == self.fact) else {
@@ -76,23 +66,13 @@ impl Pattern {
         Pattern { times: 1, ..self.clone() }
     }
 
-    /// Returns the index of the fact's kind in [`FamilySpec::FACTS`], or `None` if the family has no such fact.
-    pub fn kind<F: FamilySpec>(&self) -> Option<usize> {
-        self.kind_in(F::FACTS)
-    }
-
-    #[doc(hidden)]
+    /// Returns the index of the fact's kind in `facts`, or `None` if the family has no such fact.
     pub fn kind_in(&self, facts: &[FactShape]) -> Option<usize> {
         facts.iter().position(|shape| shape.name == self.fact)
     }
 
     /// Returns whether the fields of a fact have the required values. The fact must be of the right kind. It is
     /// serialised only if the pattern names fields.
-    pub fn fields_match<F: FamilySpec>(&self, fact: &F::Fact) -> bool {
-        self.matches_fields_of(fact)
-    }
-
-    #[doc(hidden)]
     pub fn matches_fields_of(&self, fact: &dyn ToJson) -> bool {
         if self.fields.is_empty() {
             return true;
@@ -106,8 +86,8 @@ impl Pattern {
 }
 
 /// A value of any type that can be serialised.
-#[doc(hidden)]
 pub trait ToJson {
+    /// Serialises the value.
     fn to_json(&self) -> serde_json::Result<Value>;
 }
 

@@ -104,19 +104,22 @@ enum Edit<'e> {
 }
 
 /// The votes that a node has received, of those that it has asked for.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Votes {
+    /// The number of votes that it has.
     pub granted: u32,
+    /// The number of nodes that it has asked.
     pub asked: u32,
 }
 
 /// The faults of a node that is up. The engine adds them to every picture.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Health {
+    /// Whether the node is paused.
     pub is_paused: bool,
+    /// Whether its process has ended while its machine runs.
     pub is_killed: bool,
+    /// Its other faults, in a word or two each.
     pub words: Vec<&'static str>,
 }
 
@@ -189,8 +192,8 @@ impl Picture {
     }
 }
 
-#[doc(hidden)]
 impl Picture {
+    /// Shows the faults of a node. The engine calls this.
     pub fn health(&mut self, node: NodeId, health: &Health) {
         self.add(&Edit::Health { node, health });
     }
@@ -200,10 +203,12 @@ impl Picture {
         self.add(&Edit::Timer { node, number, name, now: now.0, due: due.map(|due| due.0) });
     }
 
+    /// Shows the votes that a node collects, or none. The engine calls this.
     pub fn votes(&mut self, node: NodeId, votes: Option<Votes>) {
         self.add(&Edit::Votes { node, votes });
     }
 
+    /// Marks a message as a yes or a no. The engine calls this.
     pub fn answer(&mut self, from: NodeId, to: NodeId, name: impl Display, is_yes: bool) {
         self.add(&Edit::Answer { from, to, name: name.to_string(), is_yes });
     }

@@ -18,10 +18,12 @@ enum Entry {
 
 /// An assertion of a program, with the numbers of runs in which it has held and failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Property {
+    /// What the assertion demands.
     pub kind: PropertyKind,
+    /// The number of runs in which it was true.
     pub held: u64,
+    /// The number of runs in which it was false.
     pub failed: u64,
     /// Whether the scenario leaves it out of the verdict.
     #[serde(default)]
@@ -31,12 +33,16 @@ pub struct Property {
 /// The kinds of assertions, under the names of Antithesis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[doc(hidden)]
 pub enum PropertyKind {
+    /// It must be reached, and be true each time.
     Always,
+    /// It must be true whenever it is reached.
     AlwaysOrUnreachable,
+    /// It must be true at least once.
     Sometimes,
+    /// It must be reached at least once.
     Reachable,
+    /// It must never be reached.
     Unreachable,
 }
 
@@ -57,7 +63,6 @@ impl Sometimes {
     }
 
     /// Declares a property in a run, with its result if it has one.
-    #[doc(hidden)]
     pub fn note_property(&mut self, name: &str, kind: PropertyKind, holds: Option<bool>) {
         let Some(property) = self.property(name, kind) else { return };
         match holds {
@@ -75,7 +80,7 @@ impl Sometimes {
         }
     }
 
-    #[doc(hidden)]
+    /// Iterates over the assertions of programs, with their names.
     pub fn properties(&self) -> impl Iterator<Item = (&str, Property)> {
         self.0.iter().filter_map(|(name, entry)| match entry {
             Entry::Property(property) => Some((name.as_str(), *property)),
@@ -84,7 +89,6 @@ impl Sometimes {
     }
 
     /// Marks the properties that `expect.except` names. `assertions` stands for all of them.
-    #[doc(hidden)]
     pub fn except(&mut self, names: &[String]) {
         for (name, entry) in &mut self.0 {
             if let Entry::Property(property) = entry {
@@ -94,7 +98,6 @@ impl Sometimes {
     }
 
     /// Removes what must be true in this very run, and has not been.
-    #[doc(hidden)]
     pub fn forget_needs(&mut self) {
         self.0.retain(|_, entry| *entry != Entry::Needed(false));
     }
@@ -128,7 +131,6 @@ impl Sometimes {
 
     /// Returns one sentence for each assertion that has never been true, except for the properties, which another run
     /// may satisfy.
-    #[doc(hidden)]
     pub fn missed_in_run(&self) -> impl Iterator<Item = String> {
         self.0.iter().filter(|(_, entry)| **entry == Entry::Needed(false)).map(|(name, _)| never_true(name))
     }

@@ -165,7 +165,6 @@ impl Made {
 }
 
 /// Joins items with commas, and counts those that would make the line too long.
-#[doc(hidden)]
 pub fn some_of(items: impl IntoIterator<Item = impl Display>) -> String {
     const NAMED_MAX: usize = 6;
     let mut items = items.into_iter();
@@ -177,13 +176,11 @@ pub fn some_of(items: impl IntoIterator<Item = impl Display>) -> String {
 }
 
 /// Chooses the singular or the plural.
-#[doc(hidden)]
 pub fn by_number(count: usize, one: &'static str, several: &'static str) -> &'static str {
     if count == 1 { one } else { several }
 }
 
 /// Writes a number with commas between groups of three digits.
-#[doc(hidden)]
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();

@@ -52,7 +52,6 @@ pub(crate) enum Running {
 
 /// The owner of a source file, derived from its path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Origin {
     /// Splitbrain itself.
     Machinery,
@@ -67,7 +66,6 @@ pub enum Origin {
 }
 
 /// A caught panic.
-#[doc(hidden)]
 pub struct Panic {
     /// Never dropped, because dropping the payload may panic again.
     payload: ManuallyDrop<Box<dyn Any + Send>>,
@@ -75,7 +73,6 @@ pub struct Panic {
 }
 
 /// Runs `run` and catches its panics.
-#[doc(hidden)]
 pub fn catch_panic<T>(run: impl FnOnce() -> T) -> Result<T, Panic> {
     let (mut run, mut result) = (Some(run), None);
     catch(&mut || result = run.take().map(|run| run()))?;
@@ -95,7 +92,6 @@ fn catch(run: &mut dyn FnMut()) -> Result<(), Panic> {
 struct Accusation(String);
 
 /// Panics because of a bug in the code of a node. The caller of [`catch_panic`] reports `evidence`.
-#[doc(hidden)]
 pub fn accuse(evidence: String) -> ! {
     std::panic::panic_any(Accusation(evidence))
 }

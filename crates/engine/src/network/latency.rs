@@ -9,7 +9,6 @@ use std::sync::Arc;
 /// The distribution of a delay: a formula, or what was measured.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[doc(hidden)]
 pub enum Delay {
     /// The same delay for every message.
     Constant(Nanos),

@@ -11,6 +11,5 @@ mod packets;
 pub(crate) mod size;
 pub mod state;
 
-#[doc(hidden)]
 pub use state::Traffic;
 pub(crate) mod sides;

@@ -144,7 +144,6 @@ impl LinkModel {
 
 /// The links between the clients of one zone and each node, as indexes in [`NetworkModel::models`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ClientZone {
     /// The links to the nodes.
     pub requests: Vec<u32>,

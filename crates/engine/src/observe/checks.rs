@@ -325,13 +325,11 @@ pub fn kind_of_message(message: &str) -> String {
 }
 
 /// Describes a reply to a request that no client has made.
-#[doc(hidden)]
 pub fn unrequested(node: NodeId, request: RequestId) -> Evidence {
     evidence!("unrequested", "{node} replies to {request}, but no client has made that request")
 }
 
 /// Describes a message whose required fact the node `by`, or else any node, has not emitted.
-#[doc(hidden)]
 pub fn never_happened(node: NodeId, message: &str, fact: &dyn Debug, by: Option<NodeId>) -> Evidence {
     let at = by.map_or_else(Evidence::default, |node| phrase!(" at {node}"));
     let message = without_braces(message);
@@ -341,7 +339,6 @@ pub fn never_happened(node: NodeId, message: &str, fact: &dyn Debug, by: Option<
 
 /// Describes a message that requires a kind of fact for which the family does not track occurrences.
 #[cold]
-#[doc(hidden)]
 pub fn cannot_be_required(family: &Outline, node: NodeId, message: &str, fact: &dyn Debug) -> Evidence {
     let family = family.name;
     evidence!(
@@ -352,11 +349,9 @@ pub fn cannot_be_required(family: &Outline, node: NodeId, message: &str, fact: &
 }
 
 /// The maximum number of `on_synced` calls within one step.
-#[doc(hidden)]
 pub const SYNCS_PER_STEP_MAX: u32 = 1_000;
 
 /// Describes a node that exceeds [`SYNCS_PER_STEP_MAX`].
-#[doc(hidden)]
 pub fn endless_syncs(id: NodeId) -> Evidence {
     evidence!(
         "endless-syncs",
@@ -367,7 +362,6 @@ pub fn endless_syncs(id: NodeId) -> Evidence {
 
 /// Returns the ending of a run in which the code of the protocol or its family panics outside of a step. This happens
 /// before the first step, or while the results are collected. Resumes a panic of splitbrain itself.
-#[doc(hidden)]
 pub fn outside_of_steps(family: &Outline, panic: Panic, step: u64, time: Nanos) -> Ending {
     let evidence = evidence!(
         "outside-of-steps",

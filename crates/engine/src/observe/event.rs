@@ -54,7 +54,7 @@ pub enum TraceEvent {
         /// The name of the timer.
         timer: String,
     },
-    /// Start of a step: a fault asked something of the node's machine. The released JSON lists this among the timers.
+    /// Start of a step: a fault asked something of the node's machine. The JSON of a trace lists this among the timers.
     #[serde(rename = "fired")]
     Ordered {
         /// What it asked for.

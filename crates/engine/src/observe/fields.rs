@@ -1,5 +1,7 @@
 //! Reads the debug text of a state as fields, so that reports can show only those that have changed.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use super::plain::{marks, split};
 
 /// A collection up to this length is shown whole when it changes.

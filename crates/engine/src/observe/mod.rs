@@ -4,7 +4,6 @@ pub mod checks;
 pub(crate) mod chronicle;
 pub mod coverage;
 mod event;
-#[doc(hidden)]
 pub mod fields;
 pub mod liveness;
 pub(crate) mod measures;

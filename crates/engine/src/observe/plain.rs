@@ -5,7 +5,6 @@ const HASH_DIGITS: usize = 15;
 
 /// Rewrites each structure in a text: `Vote { last_term: t1, granted: true }` becomes `Vote (last term t1, granted)`.
 /// Hashes are left out. Strings, and all that is no structure, stay as they are.
-#[doc(hidden)]
 pub fn without_braces(text: &str) -> String {
     let Some((open, close)) = first_structure(text) else { return text.to_owned() };
     let fields: Vec<String> = split(&text[open + 2..close - 1]).into_iter().filter_map(field).collect();

@@ -338,10 +338,8 @@ const NEVER: Nanos = Nanos(u64::MAX);
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Latencies {
     /// The latencies of the successes in nanoseconds, in ascending order.
-    #[doc(hidden)]
     pub sorted: Vec<u64>,
     /// The number of the other requests.
-    #[doc(hidden)]
     pub unserved: u64,
     deadline: u64,
 }
@@ -361,13 +359,11 @@ impl Latencies {
     }
 
     /// Returns the number of requests.
-    #[doc(hidden)]
     pub fn count(&self) -> u64 {
         self.sorted.len() as u64 + self.unserved
     }
 
     /// Returns the latency of the request with this rank, where the fastest has rank 1.
-    #[doc(hidden)]
     pub fn at_rank(&self, rank: u64) -> Option<Measurement> {
         let last = self.count().checked_sub(1)?;
         Some(match self.sorted.get(rank.saturating_sub(1).min(last) as usize) {
@@ -377,7 +373,6 @@ impl Latencies {
     }
 
     /// Returns the latencies of several runs together.
-    #[doc(hidden)]
     pub fn pooled(runs: &[Latencies]) -> Latencies {
         let mut all = Latencies::default();
         for run in runs {

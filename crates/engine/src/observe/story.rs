@@ -23,7 +23,6 @@ pub struct Story {
 }
 
 /// A node that keeps raising the term.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Disruption {
     /// The node.
@@ -47,7 +46,6 @@ impl Story {
     }
 
     /// Returns at most `lines_max` lines: events in their order, and then summaries.
-    #[doc(hidden)]
     pub fn lines_within(&self, lines_max: usize) -> Vec<Sentence> {
         // The network may lose messages all the time, which is no event.
         let calm = self.faults.is_empty().then(|| Sentence::summary("no fault begins or ends"));
@@ -79,25 +77,21 @@ impl Story {
     }
 
     /// Iterates over the summaries of the family, with which the lines end.
-    #[doc(hidden)]
     pub fn summaries(&self) -> impl Iterator<Item = &Sentence> {
         self.of_family.iter().filter(|sentence| sentence.at.is_none()).take(SUMMARIES_MAX)
     }
 
     /// Returns the end of the period that the summaries are about, unless no time has passed.
-    #[doc(hidden)]
     pub fn period(&self) -> Option<Nanos> {
         Some(self.end).filter(|end| *end > Nanos::ZERO)
     }
 
     /// Returns the node that has raised the term in vain most often, if it has done so often.
-    #[doc(hidden)]
     pub fn disruption(&self) -> Option<Disruption> {
         self.disruption
     }
 
     /// Returns the narrator's sample of the measure at this index of the family's measures.
-    #[doc(hidden)]
     pub fn sample(&self, place: usize) -> Sample {
         self.samples.get(place).copied().unwrap_or(Sample::Nothing)
     }

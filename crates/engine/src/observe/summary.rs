@@ -13,11 +13,9 @@ use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt;
 
 /// The name under which a run counts the disks that it has damaged although the default budget was used up.
-#[doc(hidden)]
 pub const BEYOND_BUDGET: &str = "disks damaged beyond the tolerated number";
 
 /// The kind of the reason for a stall that no protocol could avoid.
-#[doc(hidden)]
 pub const TOO_FEW: &str = "too-few-nodes";
 
 /// The ending of a run, before the scenario's expectations are checked.
@@ -211,10 +209,11 @@ impl DoubtTimes {
 }
 
 /// A time without a leader.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Failover {
+    /// The time at which it began.
     pub start: Nanos,
+    /// Its duration.
     pub length: Nanos,
     /// Whether it lasted until the faults ended.
     pub is_lasting: bool,
@@ -311,14 +310,12 @@ impl Summary {
     }
 
     /// Returns the time at which the last fault ended. A network that loses messages does so to the end.
-    #[doc(hidden)]
     pub fn disturbed_until(&self, story: &Story) -> Option<Nanos> {
         let is_lossy = self.traffic.lost + self.traffic.corrupted > 0;
         story.faults_end.or(is_lossy.then_some(story.end))
     }
 
     /// Returns the time at which the workload was over, if that was before the faults were.
-    #[doc(hidden)]
     pub fn ran_out(&self, story: &Story, run_for: Nanos) -> Option<Nanos> {
         let end = self.clients.demand_until?;
         if end < self.disturbed_until(story)?.min(run_for) { Some(end) } else { None }
@@ -326,7 +323,6 @@ impl Summary {
 
     /// Returns the longest time without a leader from `from` on, until the faults end at `end`. The first election does
     /// not count, unless a fault precedes it. Returns `None` in families without leaders.
-    #[doc(hidden)]
     pub fn longest_failover(&self, from: Nanos, end: Nanos) -> Option<Failover> {
         self.leaderless?;
         let first_fault = self.clients.first_fault;

@@ -63,6 +63,7 @@ pub struct Packer {
 type Out<'o> = BufWriter<&'o mut dyn Write>;
 
 impl Packer {
+    /// Packs the next lines of a trace, and writes what is complete.
     pub fn add_lines(&mut self, lines: &[Line], out: &mut dyn Write) -> io::Result<()> {
         let (mut out, mut words) = (BufWriter::with_capacity(BUFFER, out), String::new());
         for line in lines {

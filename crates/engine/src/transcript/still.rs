@@ -1,5 +1,7 @@
 //! A still: the part of a run that the page needs for a single moment. It arrives long before the whole run.
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use crate::observe::trace::{Line, Recording, TraceEvent, Viewed};
 use splitbrain_core::node::{Nanos, SortedMap};
 

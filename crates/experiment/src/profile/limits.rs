@@ -33,7 +33,7 @@ impl Profile {
 }
 
 impl<'p> Limits<'p> {
-    #[doc(hidden)]
+    /// Finds the limits on a curve of points.
     pub fn of(points: &[&'p ProfilePoint]) -> Self {
         let curve = || points.iter().copied();
         let is_low = |availability: Option<f64>| availability.is_some_and(|share| share < SERVING_MIN);

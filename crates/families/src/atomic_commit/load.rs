@@ -70,7 +70,6 @@ impl Transactions {
     }
 
     /// Draws a transaction with appends and reads, and at least one append.
-    #[doc(hidden)]
     pub fn update(&mut self, draws: &mut Stream) -> Op {
         let count = 1 + draws.below(STEPS_MAX);
         let appends = draws.below(count);
@@ -91,7 +90,7 @@ impl Transactions {
         Op { steps: (0..count).map(step).collect() }
     }
 
-    #[doc(hidden)]
+    /// Draws a transaction that only reads lists.
     pub fn read(&self, draws: &mut Stream) -> Op {
         let count = 1 + draws.below(STEPS_MAX);
         Op { steps: (0..count).map(|_| Step::Read(Key::List(self.lists[self.list(draws)].0))).collect() }

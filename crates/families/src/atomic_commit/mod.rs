@@ -30,7 +30,6 @@ mod group_logs;
 mod in_words;
 mod invariants;
 mod load;
-#[doc(hidden)]
 pub mod losses;
 mod model;
 mod oracle;

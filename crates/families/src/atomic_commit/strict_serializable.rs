@@ -17,7 +17,6 @@ use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
 type Transacted = Event<Op, Reply>;
 
 /// The check `strict-serializable`.
-#[doc(hidden)]
 pub const STRICT_SERIALIZABLE: HistoryCheck<AtomicCommit> = HistoryCheck {
     invariant: Invariant {
         name: "strict-serializable",

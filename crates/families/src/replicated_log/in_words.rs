@@ -35,7 +35,6 @@ pub(super) fn fact_in_words(node: NodeId, fact: &LogFact) -> Option<String> {
 impl LogFact {
     /// Says what a node does in the log of another protocol. The entries there only stand for that protocol's commands,
     /// and each group numbers its nodes from the first.
-    #[doc(hidden)]
     pub fn in_words_of_host(&self, node: NodeId) -> Option<String> {
         let (verb, index, entry) = match self {
             LogFact::Appended { index, entry } => ("appends entry", index, entry),
@@ -50,7 +49,6 @@ impl LogFact {
 
 impl Entry {
     /// Returns a text such as `3 (term 2: c1#4 put k1 5)`.
-    #[doc(hidden)]
     pub fn in_words(&self, index: Index) -> String {
         let command = match self.command {
             Command::Noop => "no-op".to_owned(),

@@ -13,16 +13,16 @@ fn pattern(text: &str) -> Pattern {
 fn a_pattern_is_read_as_it_is_written() {
     for text in ["Elected", "Elected x2", "Voted{candidate: n2} x3", "Committed{index: 5, term: 2}"] {
         assert_eq!(pattern(text).to_string(), text);
-        assert_eq!(pattern(text).check::<ReplicatedLog>(5), Ok(()));
+        assert_eq!(pattern(text).check_in(ReplicatedLog::FACTS, 5), Ok(()));
     }
     assert_eq!(pattern("Elected {term:3}"), pattern("Elected{term: 3}"));
     assert_eq!(pattern("Elected x0").to_string(), "Elected x0");
-    assert_eq!(pattern("Elected x0").check_limit::<ReplicatedLog>(5), Ok(()));
-    assert!(pattern("Elected x0").check::<ReplicatedLog>(5).unwrap_err().contains("only `at-most`"));
+    assert_eq!(pattern("Elected x0").check_limit_in(ReplicatedLog::FACTS, 5), Ok(()));
+    assert!(pattern("Elected x0").check_in(ReplicatedLog::FACTS, 5).unwrap_err().contains("only `at-most`"));
     for wrong in ["", "Elected 2", "Elected xx", "Elected{term}", "Elected{term: 3", "Elected{}"] {
         assert!(wrong.parse::<Pattern>().is_err(), "{wrong}");
     }
-    let unknown = |text: &str| pattern(text).check::<ReplicatedLog>(5).unwrap_err();
+    let unknown = |text: &str| pattern(text).check_in(ReplicatedLog::FACTS, 5).unwrap_err();
     assert!(unknown("Electd").contains("did you mean `Elected`?"));
     assert!(unknown("Elected{node: n1}").contains("expected one of term"));
     let wrong = "`2` cannot be the candidate of Voted: expected a value such as `n1`";
@@ -41,7 +41,7 @@ fn a_pattern_matches_what_its_fields_say() {
         ("Voted{candidate: n1}", false),
         ("Voted{candidate: n2, term: 4}", false),
     ] {
-        assert_eq!(pattern(text).fields_match::<ReplicatedLog>(&voted), matches, "{text}");
+        assert_eq!(pattern(text).matches_fields_of(&voted), matches, "{text}");
     }
 }
 

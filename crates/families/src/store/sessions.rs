@@ -65,7 +65,7 @@ fn without_token<S: serde::Serializer>(reply: &store::Reply, _: &Token, serializ
 }
 
 impl Reply {
-    #[doc(hidden)]
+    /// Returns whether a read has found no value.
     pub fn is_empty_value(&self) -> bool {
         matches!(self, Reply::One(store::Reply::Value(value), _) if value.is_empty())
     }
@@ -185,7 +185,6 @@ pub fn parse_op(text: &str) -> Result<Op, String> {
 }
 
 /// See [`FamilySpec::check_request`](splitbrain_core::spec::family::FamilySpec::check_request).
-#[doc(hidden)]
 pub fn check_request(op: &Op) -> Result<(), String> {
     if op.action == Action::FinalRead {
         return Err("`final-read` is only for the end of a run: expected a read such as `get k1`".to_owned());

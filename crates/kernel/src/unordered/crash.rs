@@ -3,6 +3,8 @@
 //! It loses, keeps or tears each pending write on its own. A rename is atomic, but changes of different names reach the
 //! disk in any order (Pillai et al. 2014, "All File Systems Are Not Created Equal").
 
+#![expect(missing_docs, reason = "the names of these fields say what they hold")]
+
 use super::{Pending, Unordered};
 use crate::files::{Change, Inode, Name, Remains, Tree};
 use splitbrain_core::node::{SortedSet, Stream};

@@ -13,7 +13,6 @@ pub fn text(scenario: &Value) -> String {
 }
 
 /// Formats a scenario as YAML, with its faults as sentences. Returns `None` unless that means the same.
-#[doc(hidden)]
 pub fn yaml(scenario: &Value) -> Option<String> {
     let read = |text: &str| Scenario::parse(text, "the new scenario", &[]).ok().map(|scenario| scenario.file);
     let file = read(&scenario.to_string())?;
@@ -43,7 +42,6 @@ pub fn yaml(scenario: &Value) -> Option<String> {
 }
 
 /// Formats a value on one line of YAML.
-#[doc(hidden)]
 pub fn flow(value: &Value) -> String {
     let all = |values: &[Value]| Vec::from_iter(values.iter().map(flow));
     match value {
@@ -82,7 +80,6 @@ fn section(value: &Value) -> String {
 }
 
 /// Formats a value on one line.
-#[doc(hidden)]
 pub fn inline(value: &Value) -> String {
     match value {
         Value::Object(keys) if !keys.is_empty() => {

@@ -24,7 +24,7 @@ pub struct Job {
     pub needs_namespaces: bool,
     /// The programs that the nodes run, as names in `PATH` or as paths.
     pub programs: Vec<String>,
-    #[doc(hidden)]
+    /// The settings of a job that runs every night.
     pub nightly: Option<Nightly>,
 }
 

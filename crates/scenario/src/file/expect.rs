@@ -107,7 +107,6 @@ impl Default for Expect {
 pub(crate) const ONLY_IF_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
 
 /// The checks of families that demand more than clients can see. They too count only if a scenario names them.
-#[doc(hidden)]
 pub const STRICTER: [&str; 3] = ["no-deposed-reads", "no-deposed-proposals", "some-node-electable"];
 
 impl Expect {
@@ -203,7 +202,6 @@ impl Expect {
 
     /// Returns the expectations for the variants of a swarm: those of [`Expect::of_variants`], and the limits that
     /// `violates` or one of the `overrides` names.
-    #[doc(hidden)]
     pub fn of_swarm(&self, overrides: &[String]) -> Expect {
         let set =
             overrides.iter().filter_map(|change| change.strip_prefix("expect.")?.split(['=', '+', '[', ' ']).next());
@@ -215,14 +213,12 @@ impl Expect {
     }
 
     /// Returns what must hold under any fault and any load: the checks, and the facts that must never occur.
-    #[doc(hidden)]
     pub fn of_measurements(&self) -> Expect {
         let at_most = self.at_most.iter().filter(|pattern| pattern.times == 0).cloned().collect();
         Expect { holds: self.holds.clone(), except: self.except.clone(), at_most, ..Expect::default() }
     }
 
     /// Returns the expectations that `kept` lacks, each as its key and perhaps a fact.
-    #[doc(hidden)]
     pub fn set_aside(&self, kept: &Expect) -> Vec<String> {
         let (all, kept) = (json!(self), json!(kept));
         let mut missing = Vec::new();

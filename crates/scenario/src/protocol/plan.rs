@@ -80,19 +80,15 @@ const TEXTS: &[(&str, &str)] = plans![
 ];
 
 /// The plan whose faults a swarm draws from a grammar.
-#[doc(hidden)]
 pub const EPISODES: &str = "episodes";
 
 /// The plan whose only fault is a walk, which a hunt guides.
-#[doc(hidden)]
 pub const WALK: &str = "walk";
 
 /// The plan in which a node stays dead. A swarm gives it clients that never pause.
-#[doc(hidden)]
 pub const DEAD_NODE: &str = "dead-node";
 
 /// The plan in which a link stays dead.
-#[doc(hidden)]
 pub const DEAD_LINK: &str = "dead-link";
 
 /// A protocol that is slow to suspect a crash can still be quick to time out on a message.

@@ -26,7 +26,6 @@ pub struct Exercised {
 }
 
 /// What the faults of a run have achieved, from the least to the most.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Struck {
@@ -128,7 +127,7 @@ impl Signs {
 }
 
 impl Exercised {
-    #[doc(hidden)]
+    /// Begins to track the features of these swarms.
     pub fn new(swarms: &[&Swarm]) -> Self {
         let mut features: Vec<Tracked> = Vec::new();
         for swarm in swarms {
@@ -150,7 +149,6 @@ impl Exercised {
     }
 
     /// Removes the signs that earlier runs have shown already, which keeps the files of results small.
-    #[doc(hidden)]
     pub fn keep_news(&self, signs: &mut Signs) {
         let is_known = |(Name(name), was_made): &(Name, bool)| {
             self.checks.iter().any(|(known, made)| known == name && made >= was_made)
@@ -160,7 +158,6 @@ impl Exercised {
     }
 
     /// Adds a run: the index of its plan, its seed and its digest.
-    #[doc(hidden)]
     pub fn add(&mut self, (plan, seed, digest): (usize, u64, &str), signs: &Signs) {
         self.faults = self.faults.max(Some(signs.struck));
         for (Name(name), is_made) in &signs.checked {
@@ -186,13 +183,11 @@ impl Exercised {
     }
 
     /// Decides about the features without signs: repeats their runs without them, until one differs.
-    #[doc(hidden)]
     pub fn compare(&mut self, swarms: &[&Swarm]) {
         self.comparisons(swarms).into_iter().for_each(|compare| compare());
     }
 
     /// Returns the parts of [`Exercised::compare`], which can run at the same time.
-    #[doc(hidden)]
     pub fn comparisons(&mut self, swarms: &[&Swarm]) -> Vec<impl FnOnce() + Send> {
         self.features.iter_mut().map(|tracked| || tracked.compare(swarms)).collect()
     }
@@ -203,7 +198,6 @@ impl Exercised {
     }
 
     /// Returns the most that the faults of a run have achieved.
-    #[doc(hidden)]
     pub fn struck(&self) -> Struck {
         self.faults.unwrap_or_default()
     }
@@ -240,13 +234,11 @@ impl Tracked {
 }
 
 /// Returns the override that lets clients go quiet with this pause.
-#[doc(hidden)]
 pub fn quiet_clients(pause: Nanos) -> String {
     format!("workload.quiet={pause}")
 }
 
 /// Returns the overrides of a run that ends at `length`, and draws anew at these times.
-#[doc(hidden)]
 pub fn detour(redraw: &[Redraw], length: Nanos) -> [String; 2] {
     [format!("run.for={length}"), format!("run.redraw={}", json!(redraw))]
 }

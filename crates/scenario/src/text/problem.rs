@@ -121,7 +121,6 @@ pub struct ScenarioError {
 
 impl ScenarioError {
     /// Creates an error for a file that could not be read.
-    #[doc(hidden)]
     pub fn unread(origin: &str, message: impl Into<String>) -> Self {
         ScenarioError { origin: origin.to_owned(), problems: vec![Problem::at("", message)], text: None }
     }

@@ -153,14 +153,12 @@ impl<K: Ord, V> SortedMap<K, V> {
     }
 
     /// Does what [`SortedMap::get`] does. It needs no search if the map has exactly `number` smaller keys.
-    #[doc(hidden)]
     #[inline]
     pub fn get_dense(&self, key: &K, number: usize) -> Option<&V> {
         self.place_of_dense(key, number).ok().map(|place| &self.0[place].1)
     }
 
     /// Does what [`SortedMap::entry`] does. It needs no search if the map has exactly `number` smaller keys.
-    #[doc(hidden)]
     #[inline]
     pub fn entry_dense(&mut self, key: K, number: usize) -> Entry<'_, K, V> {
         match self.place_of_dense(&key, number) {

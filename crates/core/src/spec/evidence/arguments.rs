@@ -9,7 +9,6 @@ use std::fmt::Display;
 use std::ops::Deref;
 
 /// Turns one piece of a format string into an [`Argument`].
-#[doc(hidden)]
 #[macro_export]
 macro_rules! evidence_argument {
     ($words:literal) => {

@@ -48,7 +48,6 @@ pub trait Generator<F: Family> {
         self.draw(kind, client, draws)
     }
     /// Learns that a fault may have lost what clients have written.
-    #[doc(hidden)]
     fn on_possible_loss(&mut self) {}
     /// Returns the operation for the [final reads](crate::node::FinalReads) at `node`. With `None`, the default, it is
     /// drawn with [`Generator::draw_fresh`].

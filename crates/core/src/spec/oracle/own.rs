@@ -3,7 +3,6 @@
 use super::{CheckResults, Counter};
 use crate::spec::evidence::Evidence;
 
-#[doc(hidden)]
 impl CheckResults {
     /// Counts a check of a property, and reports its result.
     pub fn check_own(&mut self, name: &'static str, result: Result<(), Evidence>) {
@@ -44,6 +43,7 @@ impl CheckResults {
         self.step
     }
 
+    /// Sets the number of the current step. The engine calls this.
     pub fn set_step(&mut self, step: u64) {
         self.step = Some(step);
     }

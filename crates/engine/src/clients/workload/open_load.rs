@@ -48,7 +48,6 @@ impl Source {
 
 impl WorkloadConfig {
     /// Returns whether clients differ in more than their zone, so that their number matters to an open load.
-    #[doc(hidden)]
     pub fn tells_clients_apart(&self, faults: &[Fault]) -> bool {
         let mut parties = faults.iter().filter_map(|fault| fault.shape()).flat_map(|shape| shape.parties());
         self.bound > 0 || parties.any(|(party, _)| party.client().is_some_and(|one| one.index() >= self.zones.len()))

@@ -11,11 +11,10 @@ const OCCURRENCES_MAX: u64 = 1_000_000;
 pub(super) type WrongKey = (&'static str, String);
 
 impl Fault {
-    #[doc(hidden)]
+    /// The error for a fault without a time or a fact.
     pub const NO_TRIGGER: &'static str = "does not say when: it needs one of `at`, `every`, `when` and `whenever`";
 
     /// Checks the fault for a cluster whose faults end at `run_for`. An error has the wrong key and the reason.
-    #[doc(hidden)]
     pub fn check_in(&self, family: &Outline, nodes: u32, run_for: Nanos) -> Result<(), (String, String)> {
         let at = |key: &str| format!("{}.{key}", self.kind.word());
         self.check_trigger(run_for)
@@ -141,7 +140,6 @@ impl Fault {
     }
 
     /// A request has one client, which is used once.
-    #[doc(hidden)]
     pub fn check_request(&self) -> Result<(), WrongKey> {
         let once = || "a request occurs once: expected `at` or `when`, or more clients in `workload`".to_owned();
         match self.target {

@@ -43,7 +43,6 @@ impl Fault {
     }
 
     /// Returns whether the fault destroys synced data on nodes that it names: as a list, as a zone or with `all`.
-    #[doc(hidden)]
     pub fn damages_named_disks(&self) -> bool {
         let damages = match &self.kind {
             Kind::Crash(crash) => crash.disk == super::RestartDisk::Empty,
@@ -110,7 +109,6 @@ impl Fault {
     }
 
     /// Returns all targets with their keys, including those in the shape.
-    #[doc(hidden)]
     pub fn targets(&self) -> Vec<(Target, &'static str)> {
         let mut targets = Vec::from_iter(self.target.map(|target| (target, "target")));
         if let Some(shape) = self.shape() {
@@ -128,7 +126,6 @@ impl Fault {
     }
 
     /// Returns the keys of `config` to which the fault gives other values. `administrator` is that of the harness.
-    #[doc(hidden)]
     pub fn change_of_config(&self, administrator: Option<&str>) -> Map<String, Value> {
         match &self.kind {
             Kind::Members(_) if let Some(key) = administrator => {

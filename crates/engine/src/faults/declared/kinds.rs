@@ -266,20 +266,17 @@ impl Heal {
 
 impl Kind {
     /// Returns whether it affects syncs or records. The engine then runs syncs one by one, and keeps records.
-    #[doc(hidden)]
     pub fn is_on_disks(&self) -> bool {
         use Kind::{DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall};
         matches!(self, DiskStall(_) | DiskSlow(_) | DiskFull(_) | DiskLie(_) | DiskCorrupt(_))
     }
 
     /// Returns whether only the protocol `servers` supports it.
-    #[doc(hidden)]
     pub fn needs_servers(&self) -> bool {
         matches!(self, Kind::Stop(_) | Kind::Action(_) | Kind::Damage(_) | Kind::Failpoint(_))
     }
 
     /// Returns whether it ends other faults, so that its target is a node that one of them has hit.
-    #[doc(hidden)]
     pub fn is_repair(&self) -> bool {
         matches!(self, Kind::Restart(_) | Kind::Resume(_) | Kind::Heal(_) | Kind::Join(_))
     }

@@ -22,7 +22,6 @@ macro_rules! fault_kinds {
         }
 
         /// All kinds of faults.
-        #[doc(hidden)]
         pub const KINDS: &[KindInfo] = &[$(
             KindInfo {
                 word: $word,

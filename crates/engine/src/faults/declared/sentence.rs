@@ -22,7 +22,6 @@ struct Head {
 
 impl Fault {
     /// Returns the fault as an item of `faults`, such as `crash leader at 3s for 1s`.
-    #[doc(hidden)]
     pub fn sentence(&self) -> String {
         let kind = self.kind.word();
         let Ok(Value::Object(mut keys)) = serde_json::to_value(self).map(|mut fault| fault[kind].take()) else {
@@ -60,7 +59,6 @@ impl Fault {
     }
 
     /// Returns the sentence without its times, such as `loss 20% on n1`. `None` if the fault needs an object.
-    #[doc(hidden)]
     pub fn sentence_without_times(&self) -> Option<String> {
         let line = Fault { name: None, timing: Default::default(), ..self.clone() }.sentence();
         (!line.starts_with('{')).then_some(line)

@@ -58,7 +58,6 @@ impl Target {
     }
 
     /// Returns the nodes that it names. A word such as `leader` or `all` names none.
-    #[doc(hidden)]
     pub fn named(&self) -> &[NodeId] {
         match self {
             Target::Node(node) => std::slice::from_ref(node),

@@ -32,9 +32,9 @@ pub struct Timing {
     pub chance: Option<Chance>,
     /// The duration. `None` means until the faults end.
     pub length: Option<Length>,
-    #[doc(hidden)]
+    /// The distribution of the times between occurrences.
     pub spread_of_every: Spread,
-    #[doc(hidden)]
+    /// The distribution of the durations.
     pub spread_of_length: Spread,
 }
 
@@ -50,13 +50,11 @@ impl Timing {
     }
 
     /// Returns the fact that triggers the fault, and whether it does so repeatedly.
-    #[doc(hidden)]
     pub fn reacts_to(&self) -> Option<(&Pattern, bool)> {
         self.when.as_ref().map(|pattern| (pattern, false)).or(self.whenever.as_ref().map(|pattern| (pattern, true)))
     }
 
     /// Returns whether a random draw can prevent every occurrence in a run whose faults last `run_for`.
-    #[doc(hidden)]
     pub fn may_be_missing(&self, run_for: Nanos) -> bool {
         let has_no_limit = self.spread_of_every != Spread::Uniform;
         let may_be_late = self.at.is_none()

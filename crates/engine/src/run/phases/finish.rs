@@ -233,7 +233,6 @@ impl AnyOutcome {
 
 impl Summary {
     /// Creates a summary in which all counters are 0.
-    #[doc(hidden)]
     pub fn of_nothing(ending: Ending) -> Self {
         Summary {
             ending,

@@ -119,7 +119,6 @@ pub trait Layout: Copy + Debug + Eq + Hash + 'static {
     /// Returns the planted bug that makes a mistake in the shared part.
     fn bug(mistake: Mistake) -> Option<Self::Bug>;
     /// The plans under which the protocol guarantees nothing.
-    #[doc(hidden)]
     const NOT_UNDER: &'static [&'static str] = &[];
     /// See [`Protocol::features`](splitbrain_core::node::Protocol::features).
     fn features() -> Vec<Feature>;

@@ -75,7 +75,6 @@ pub enum DataType {
     /// Operations on objects of one type, such as registers.
     Object(Model),
     /// A workload with its own check.
-    #[doc(hidden)]
     Workload(Workload),
     /// Transactions, with the default model if it is not the strongest one.
     Transactions(Option<transactions::Model>),

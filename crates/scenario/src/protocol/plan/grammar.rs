@@ -36,7 +36,6 @@ static RULES: LazyLock<BTreeMap<String, Vec<Alternative>>> = LazyLock::new(|| {
 });
 
 /// Returns whether the grammar can leave out what makes these plans harmful.
-#[doc(hidden)]
 pub fn can_avoid(plans: &[&str]) -> bool {
     let is_named = |plan: &&str| RULES.values().flatten().any(|it| it.like.iter().any(|like| like == plan));
     plans.iter().all(|plan| is_named(plan) || *plan == "calm")

@@ -202,12 +202,10 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     }
 
     /// Returns whether clients pass a rejection by the resource on to the lock servers.
-    #[doc(hidden)]
     fn reports_rejections(_: Cx<'_, '_, Self>) -> bool {
         false
     }
     /// Handles such a report at a lock server.
-    #[doc(hidden)]
     fn on_rejection(_: Owner, _: Cx<'_, '_, Self>) {}
 
     /// Emits the facts that follow from a record of a lock server.
@@ -259,7 +257,6 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     }
 
     /// Returns the kinds of messages as a trace names them, or none if they are not known before a run.
-    #[doc(hidden)]
     fn message_kinds() -> Vec<&'static str> {
         Vec::new()
     }

@@ -33,7 +33,6 @@ mod story;
 mod views;
 mod words;
 
-#[doc(hidden)]
 pub(crate) use expected::{ExpectedOwners, Traits, key_position, point_position};
 pub use facts::{Placement, PlacementFact};
 pub use load::Lookups;

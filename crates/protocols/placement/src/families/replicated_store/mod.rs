@@ -36,7 +36,6 @@ mod tables;
 mod timers;
 mod words;
 
-#[doc(hidden)]
 pub use facts::{ReplicatedStore, StoreFact};
 pub use load::Requests;
 pub use oracle::StoreOracle;

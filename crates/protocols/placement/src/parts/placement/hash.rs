@@ -57,7 +57,6 @@ pub fn hash_virtual_node(node: NodeId, number: u32) -> u64 {
 }
 
 /// Selects one of many independent hash functions. Real clusters differ in the same way, through their addresses.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Salt(u64);
 

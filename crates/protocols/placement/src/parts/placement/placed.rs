@@ -74,7 +74,6 @@ impl Placed {
     }
 
     /// Returns the owner of each key below `keys`.
-    #[doc(hidden)]
     pub fn owners(&self, keys: u32) -> Vec<Option<NodeId>> {
         match self {
             Placed::Rendezvous(rendezvous) => rendezvous.owners(keys),

@@ -50,7 +50,6 @@ impl Ring {
     }
 
     /// Creates a ring with these members, whose points depend on a salt. The positions of keys do not.
-    #[doc(hidden)]
     pub fn salted(members: impl IntoIterator<Item = Member>, virtual_nodes: u32, bits: u32, salt: Salt) -> Self {
         let mut ring = Ring { salt, ..Ring::new(virtual_nodes, bits) };
         members.into_iter().for_each(|member| ring.extend(member));
