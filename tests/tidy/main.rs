@@ -2,6 +2,7 @@
 
 mod dependencies;
 mod documents;
+mod facade;
 mod folders;
 mod output;
 mod stages;
@@ -182,11 +183,9 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
 }
 
 /// The options and the results of a run are values. These files keep something else per thread.
-const THREAD_LOCALS: [&str; 8] = [
+const THREAD_LOCALS: [&str; 7] = [
     // The step from which planted bugs rest, in a run that only explains another one. The engine cannot reach them.
     "crates/core/src/node/correction.rs",
-    // Two default methods call each other, and a node may implement neither.
-    "crates/core/src/node/deprecated.rs",
     // A panic hook has no arguments of ours.
     "crates/engine/src/cluster/panics.rs",
     // Nor has an allocator.

@@ -77,6 +77,7 @@ impl fmt::Display for VerdictKind {
 
 /// The verdict on a run, with its reasons.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
 pub struct Verdict {
     /// The kind of verdict.
     pub kind: VerdictKind,
