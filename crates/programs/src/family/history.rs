@@ -8,7 +8,6 @@ use splitbrain_consistency::linearizable::translate::{self, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
 use splitbrain_consistency::transactions::Model;
 use splitbrain_consistency::workloads::{Options, Workload as Checker};
-use splitbrain_core::percentile;
 use splitbrain_core::spec::evidence::{evidence, phrase};
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::Event;
@@ -89,8 +88,10 @@ pub fn counted(events: &Events, config: &serde_json::Value) -> Vec<(&'static str
         ("stable latency in ms, p99", 99),
         ("stable latency in ms, maximum", 100),
     ];
-    for (name, percent) in quantiles {
-        counted.extend(percentile::of(latencies, percent).map(|latency| (name, latency / 1_000_000)));
+    // Maelstrom reports these figures, and takes the next higher value where the rank is whole.
+    for (name, percent) in quantiles.into_iter().filter(|_| !latencies.is_empty()) {
+        let place = (latencies.len() * percent / 100).min(latencies.len() - 1);
+        counted.push((name, latencies[place] / 1_000_000));
     }
     counted
 }
