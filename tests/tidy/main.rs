@@ -129,10 +129,11 @@ const BANNED: &[(&str, &str)] = &[
 const DECIDING: [&str; 6] = ["core", "consistency", "families", "parts", "engine", "protocols"];
 
 /// The types whose hash cannot be derived. Each one hashes exactly what its `eq` compares.
-const OWN_HASHES: [&str; 7] = [
+const OWN_HASHES: [&str; 8] = [
     "Bugs",         // How often a bug has acted is a statistic.
     "Cached",       // Its value follows from the rest of its owner.
     "EffectBuffer", // It is empty between steps.
+    "Evidence",     // Its sentence follows from its data.
     "Lookup",       // The order of insertion does not count.
     "Replayed",     // The node cannot be hashed, so the digest of its inputs replaces it.
     "Tally",        // Digests contain the hash of its list of nodes, however it stores them.

@@ -15,7 +15,7 @@
 //! The smallest complete protocol is `examples/mirror.rs`.
 
 pub use splitbrain_core::node::{
-    Answers, BugCount, Bugs, Chance, ClientId, Context, Deadline, Delays, Digest, Fact, Family, Feature, FinalReads,
+    Answers, BugCount, Bugs, Chance, ClientId, Context, Deadline, Delays, Digest, EffectBuffer, Fact, Family, Feature, FinalReads,
     Foreign, Harness, Hosts, LONGEST, Leaders, MemberKeys, Nanos, Need, Node, NodeId, NodeRng, NodeRole, NotDurable,
     Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, SortedMap, SortedSet, Span, Stable,
     StateConstraint, Stream, Wrapped, debug_is_display, debug_is_inner, deserialised_from_text, mix, planted_bugs,
