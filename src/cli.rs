@@ -64,5 +64,5 @@ pub fn main(own: &[Entry]) -> ExitCode {
 
 /// Writes a line to standard error. If that fails, there is no way to report it.
 fn say(line: &str) {
-    let _ = writeln!(std::io::stderr(), "{}", splitbrain_core::spec::escape::line(line));
+    let _ = writeln!(std::io::stderr(), "{}", splitbrain_core::text::escape::line(line));
 }

@@ -207,6 +207,6 @@ fn a_command_outlasts_a_transfer_that_is_given_up() {
     });
     let lock = host("compare-and-swap-lock", 6, "{}", "raft");
     let ready = lock.load_with(&json!({ "transfer": "300ms" }), without_successors).unwrap();
-    let done = ready.run(0, false).summary.clients.done;
+    let done = ready.run(0, RunOptions::default()).summary.clients.done;
     assert!(done >= 40, "only {done} operations");
 }

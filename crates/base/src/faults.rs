@@ -16,9 +16,9 @@
 //! # Ok::<(), splitbrain::scenario::ScenarioError>(())
 //! ```
 
-pub use splitbrain_core::node::failpoints::{FailpointAction, Side};
 pub use splitbrain_core::node::order::{Harm, StopSignal};
-pub use splitbrain_core::node::places::{CallKind, PlaceId};
+pub use splitbrain_core::programs::failpoints::{FailpointAction, Side};
+pub use splitbrain_core::programs::places::{CallKind, PlaceId};
 pub use splitbrain_engine::config::LinkChange;
 pub use splitbrain_engine::faults::crash_point::CrashPoint;
 pub use splitbrain_engine::faults::declared::{

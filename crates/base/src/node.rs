@@ -15,16 +15,16 @@
 //! The smallest complete protocol is `examples/mirror.rs`.
 
 pub use splitbrain_core::node::{
-    Answers, BugCount, Bugs, Chance, ClientId, Context, Deadline, Delays, Digest, EffectBuffer, Fact, Family, Feature, FinalReads,
-    Foreign, Harness, Hosts, LONGEST, Leaders, MemberKeys, Nanos, Need, Node, NodeId, NodeRng, NodeRole, NotDurable,
-    Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, SortedMap, SortedSet, Span, Stable,
-    StateConstraint, Stream, Wrapped, debug_is_display, debug_is_inner, deserialised_from_text, mix, planted_bugs,
-    schema_of, serialised_as_text,
+    Answers, BugCount, Bugs, Chance, ClientId, Context, Deadline, Delays, Digest, EffectBuffer, Fact, Family, Feature,
+    FinalReads, Foreign, Harness, Hosts, LONGEST, Leaders, MemberKeys, Nanos, Need, Node, NodeId, NodeRng, NodeRole,
+    NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, SortedMap, SortedSet, Span,
+    Stable, StateConstraint, Stream, Wrapped, debug_is_display, debug_is_inner, deserialised_from_text, mix,
+    planted_bugs, schema_of, serialised_as_text,
 };
 
 /// Events that reach a node from outside the cluster.
 pub mod external {
-    pub use splitbrain_core::node::external::Event;
+    pub use splitbrain_core::programs::external::Event;
 }
 
 /// What an operator can tell a node to do.

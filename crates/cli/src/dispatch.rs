@@ -15,7 +15,7 @@ use crate::shared::output::{Failure, output_failed, print_bytes, print_data, pri
 use crate::shared::write::{Kind, claim, write_template};
 use crate::shared::{memory, provenance, signals, travel};
 use clap::FromArgMatches;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
 use splitbrain_experiment as experiment;
 use splitbrain_registry::{Entry, scenario_schema};

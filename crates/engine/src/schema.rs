@@ -8,7 +8,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 use splitbrain_core::node::duration_pattern;
 use splitbrain_core::schemas;
-use splitbrain_core::spec::names::any_case;
+use splitbrain_core::text::names::any_case;
 use std::borrow::Cow;
 
 schemas! {

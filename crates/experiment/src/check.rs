@@ -2,7 +2,7 @@
 
 use crate::file::{ChartKind, ExperimentFile, LawLine};
 use crate::law::Expectation;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_scenario::Problem;
 
 /// Returns the laws of all plots.

@@ -2,8 +2,8 @@
 
 use crate::file::Statistic;
 use crate::interval::{RUNS_FOR_A_MEAN, of_ratio, of_share, outside_the_median};
-use splitbrain_core::percentile;
 use splitbrain_core::spec::measure::Sample;
+use splitbrain_core::values::percentile;
 
 /// The value that represents the samples of a point. The interval shows where it would lie with more seeds.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -9,8 +9,8 @@ use crate::target::Target;
 use crate::vary::{Place, ambiguous_name, chance, check_crashes, nodes_in, places};
 use crate::{control, defaults, measurable, needs, testable, wording};
 use serde_json::{Map, Value};
-use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::measure::MeasureInfo;
+use splitbrain_core::text::escape::QUOTE;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{
     Prepared, Problem, Scenario, ScenarioError, SeedRange, Strict, id_of, set_value, with_usual_keys,

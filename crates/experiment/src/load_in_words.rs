@@ -3,7 +3,7 @@
 use crate::Metric;
 use crate::load::Experiment;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::sheet::listed;
+use splitbrain_core::text::sheet::listed;
 use splitbrain_engine::config::WorkloadConfig;
 use std::collections::BTreeSet;
 

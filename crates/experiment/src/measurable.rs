@@ -5,7 +5,7 @@ use crate::Metric;
 use crate::file::ExperimentFile;
 use crate::load::Point;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_registry::{Entry, FamilyInfo};

@@ -10,7 +10,7 @@ use crate::measure::Reading;
 use serde_json::json;
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::measure::Sample;
-use splitbrain_core::text::plain;
+use splitbrain_core::text::reading::plain;
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::hash::Hasher;

@@ -6,7 +6,7 @@ use crate::load::Experiment;
 use crate::short::text_of_value;
 use crate::values::{per_cent, range_in_millis};
 use serde_json::{Map, Value};
-use splitbrain_core::spec::sheet::listed;
+use splitbrain_core::text::sheet::listed;
 use splitbrain_scenario::{Sentence, full_path};
 
 /// The paths whose keys alone would not say what they are.

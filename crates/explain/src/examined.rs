@@ -1,8 +1,8 @@
 //! Finds what the machines know about a failed run: the stack of a crash, and what the disks have lost.
 
 use crate::power_failures::PowerFailures;
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::external::LogKind;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;

@@ -4,10 +4,10 @@
 //! follows all bytes that a node has written between the request and the answer.
 
 use crate::happened_before::names_of_evidence;
-use splitbrain_core::node::external::{FileChange, FileEffect};
-use splitbrain_core::node::failpoints::ObservedCall;
-use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::programs::external::{FileChange, FileEffect};
+use splitbrain_core::programs::failpoints::ObservedCall;
+use splitbrain_core::programs::places::CallKind;
 use splitbrain_core::spec::evidence::{Evidence, names_in};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_engine::transcript::words::begins_step;

@@ -1,7 +1,7 @@
 //! Finds what the power failures of a failed run have lost, and on which file systems that run fails.
 
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::external::LogKind;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;

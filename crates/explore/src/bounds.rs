@@ -1,7 +1,7 @@
 //! Says what a search covers. A pass means nothing beyond that.
 
 use crate::{Explorable, Messages, Options, Search};
-use splitbrain_core::node::actor::FailureLimit;
+use splitbrain_core::design::FailureLimit;
 use splitbrain_core::node::{NodeId, RequestId};
 
 /// Longer lists of requests end with their number.

@@ -3,8 +3,8 @@
 use crate::options::LinkOrder;
 use crate::typed::{Given, explore_given};
 use crate::{Explorable, Findings, Messages, Options, Search};
+use splitbrain_core::design::{Design, PropertyKind, Watch};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::actor::{Design, PropertyKind, Watch};
 use splitbrain_engine::config::Order;
 
 /// Returns the options with which a search checks all that a run of the design would, except for `eventually`. `order`

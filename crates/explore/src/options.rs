@@ -2,8 +2,8 @@
 
 use crate::bounds::Bounds;
 use crate::report::Report;
+use splitbrain_core::design::{Review, Usage};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::actor::{Review, Usage};
 
 /// The name of the violation that [`Options::eventually`] reports.
 pub const EVENTUALLY: &str = "eventually";

@@ -3,7 +3,7 @@
 use crate::Options;
 use splitbrain_core::node::{ClientId, Harness, NodeId, Op, Protocol, Purpose, RequestId, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::run::schedule::{ScheduleStep, parse_with};
 
 /// The clients of a search. Each makes one request.

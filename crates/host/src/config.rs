@@ -2,8 +2,8 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::host::is_inherited;
 use splitbrain_core::node::{Nanos, SortedMap};
+use splitbrain_core::programs::host::is_inherited;
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 

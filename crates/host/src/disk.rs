@@ -5,11 +5,11 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::external::{FileChange, FileEffect, LogKind, LogLine};
-use splitbrain_core::node::places::matches_pattern;
 use splitbrain_core::node::{
     Context, Digest, Family, Nanos, Node, NodeId, Purpose, SortedMap, SortedSet, Stable, Stream,
 };
+use splitbrain_core::programs::external::{FileChange, FileEffect, LogKind, LogLine};
+use splitbrain_core::programs::places::matches_pattern;
 use splitbrain_kernel::files::{
     Change, Extent, Fate, Files, Inode, JournalKind, Loss, ROOT, Remains, Request, Synced, Tree, losses,
 };

@@ -8,8 +8,8 @@ mod streams;
 
 use crate::config::HostConfig;
 use crate::machine;
-use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_kernel::network::Network;
 use splitbrain_supervisor::{Channel, Command, Machine, Options, Output, Status, Supervisor};
 use std::cell::RefCell;

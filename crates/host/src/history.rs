@@ -9,7 +9,7 @@ use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 
 pub type Events<F> = [Event<<F as Family>::Op, <F as Family>::Reply>];
 

@@ -1,8 +1,8 @@
 //! What a node writes for an inspection, and the command that it runs for one.
 
 use crate::disk::{Disk, FileSystem};
-use splitbrain_core::node::inspection::Inspection;
 use splitbrain_core::node::{NodeId, Purpose, Stream};
+use splitbrain_core::programs::inspection::Inspection;
 use splitbrain_kernel::files::{JournalKind, Tree, losses};
 use splitbrain_supervisor::{Channel, Exit, GuestId, Machine, Output, Status, WORKING_DIRECTORY};
 use std::path::Path;

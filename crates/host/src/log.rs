@@ -1,10 +1,10 @@
 //! The lines that a program prints, and the excerpt of its log in a report.
 
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::places::form_of_cause;
-use splitbrain_core::node::places::{CAUSES, Exception};
-use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::programs::places::form_of_cause;
+use splitbrain_core::programs::places::{CAUSES, Exception};
 use splitbrain_core::spec::evidence::{Evidence, evidence};
+use splitbrain_core::text::escape::QUOTE;
 use std::collections::VecDeque;
 
 /// The number of lines that are kept for reports. The stack traces of a Go program can be this long.

@@ -2,9 +2,9 @@
 
 use crate::assertions::ASSERTIONS_VARIABLE;
 use crate::config::{CpuChoice, HostConfig};
-use splitbrain_core::node::host::{Access, HostRecord};
-use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::host::{Access, HostRecord};
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_supervisor::{
     Command, Cpu, Limits, Machine, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
 };

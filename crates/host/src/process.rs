@@ -3,11 +3,11 @@
 use crate::inspection::Tap;
 use crate::log::FLOOD;
 use crate::log::{Lines, Log};
-use splitbrain_core::node::external::{LogKind, LogLine};
-use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, SortedMap};
-use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::programs::external::{LogKind, LogLine};
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
+use splitbrain_core::text::escape::QUOTE;
 use splitbrain_kernel::files::Request;
 use splitbrain_supervisor::{Channel, Crash, Exit, GuestId, Output, SharedNetwork, Snapshot, Status, Supervisor};
 use std::io;

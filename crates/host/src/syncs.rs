@@ -1,8 +1,8 @@
 //! Turns the requests of a process into records, and says when its threads can continue.
 
 use crate::disk::{HasFolder, Record};
-use splitbrain_core::node::places::matches_pattern;
 use splitbrain_core::node::{Chance, Context, Nanos, Node, Stream};
+use splitbrain_core::programs::places::matches_pattern;
 use splitbrain_kernel::files::Request;
 use std::collections::VecDeque;
 

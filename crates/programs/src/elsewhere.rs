@@ -21,7 +21,7 @@ pub mod native {
 
 pub mod supervised {
     use super::{Arc, Config, Nanos, NodeId, Path, Process, Stream};
-    use splitbrain_core::node::monitor::Monitor;
+    use splitbrain_core::programs::monitor::Monitor;
     use std::rc::Rc;
 
     const WHY: &str = "the supervisor needs Linux on x86-64";

@@ -4,7 +4,7 @@ pub use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
 
 use crate::files::{Change, Inode, Request};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::external::LogLine;
+use splitbrain_core::programs::external::LogLine;
 use splitbrain_host::log::FLOOD;
 
 pub use splitbrain_host::assertions::ASSERTIONS_VARIABLE;

@@ -1,7 +1,7 @@
 //! Builds the scenario of a program from overrides, and finds out in short trials what the program needs.
 
 use serde_json::{Value, json};
-use splitbrain_core::node::monitor::Obstacle;
+use splitbrain_core::programs::monitor::Obstacle;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{Prepared, RunOptions, Scenario, apply_override};
 

@@ -2,8 +2,8 @@
 
 use crate::config::Config;
 use crate::process::{ASSERTIONS_VARIABLE, Output, Process, Wait, Wake, flood};
-use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_core::spec::evidence::evidence;
 use splitbrain_host::inspection::Tap;
 use splitbrain_host::machine::{self, Environment};

@@ -8,7 +8,7 @@ pub use source::{Source, SourceFile};
 use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
 use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_explore::{Explorable, Explored, Limits, Options, explore_scenario_with};

@@ -33,7 +33,7 @@ pub use survey::{Conflict, Failures, Survey};
 
 /// Describes an error of a file, without the error number of the operating system.
 pub fn failed(path: &std::path::Path, verb: &str, error: &std::io::Error) -> String {
-    format!("{} cannot be {verb}: {}", path.display(), splitbrain_core::text::plain(error))
+    format!("{} cannot be {verb}: {}", path.display(), splitbrain_core::text::reading::plain(error))
 }
 
 #[cfg(test)]

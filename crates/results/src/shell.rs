@@ -1,6 +1,6 @@
 //! Quotes the words of commands, for reports and for job files.
 
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use splitbrain_scenario::isolation;
 use std::borrow::Cow;
 use std::ffi::OsStr;

@@ -22,7 +22,7 @@ use crate::text::problem::{Problem, ScenarioError};
 use conditions::network;
 use features::Selection;
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::actor::Usage;
+use splitbrain_core::design::Usage;
 use splitbrain_core::node::{Digest, Feature, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
 use std::hash::Hasher;

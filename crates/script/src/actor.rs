@@ -4,7 +4,7 @@ use crate::data::{Data, Snapshot};
 use crate::interpreter::{Argument, Call, Handled, with_interpreter};
 use crate::natives::{Effect, Step};
 use crate::script::{Function, Program, Role};
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_families::store::{Element, Op, Reply};
 use splitbrain_simple::{Actor, Cx, Request};

@@ -2,7 +2,7 @@
 
 use rquickjs::{Coerced, Ctx, Exception, Object, Value};
 use serde::Deserialize;
-use splitbrain_core::node::actor::Site;
+use splitbrain_core::design::Site;
 use splitbrain_scenario::design::ScriptFile;
 use splitbrain_scenario::{Problem, ScenarioError};
 

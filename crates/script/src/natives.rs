@@ -12,9 +12,9 @@ use crate::sys::{end_all_chains_in, end_call};
 use crate::view::View;
 use rquickjs::function::Func;
 use rquickjs::{Array, Class, Coerced, Ctx, Exception, Object, Result, Value};
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, Span, mix};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use std::cell::RefCell;
 use std::rc::Rc;
 

@@ -6,7 +6,7 @@
 use crate::script::Function;
 use crate::source::{Source, Word};
 use splitbrain_core::compact::{Lookup, LookupSet};
-use splitbrain_core::node::actor::{Site, Use};
+use splitbrain_core::design::{Site, Use};
 use std::sync::Arc;
 
 /// The index of a path such as `node.log[]`, which stands for all objects at that place.

@@ -7,9 +7,9 @@
 use crate::script::{Description, Function, Program, Script};
 use crate::source::Word;
 use serde_json::json;
+use splitbrain_core::design::{Review, Site, Usage, Use, Watcher};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::actor::{Review, Site, Usage, Use, Watcher};
-use splitbrain_core::spec::names::nearest;
+use splitbrain_core::text::names::nearest;
 use splitbrain_results::Journal;
 use splitbrain_scenario::{Scenario, SeedRange};
 use splitbrain_search::hunt::{EXPLORE, Hunt, Search, Stop, candidates};

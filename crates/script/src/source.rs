@@ -2,7 +2,7 @@
 
 use crate::mistake::Place;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::spec::names::slip_of;
+use splitbrain_core::text::names::slip_of;
 use std::collections::BTreeMap;
 
 /// After these words, a slash begins a pattern.

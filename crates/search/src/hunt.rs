@@ -11,7 +11,7 @@
 
 use crate::shrink::Reason;
 use job::{Job, RunResult, kind_of};
-use splitbrain_core::node::actor::{Review, Usage};
+use splitbrain_core::design::{Review, Usage};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};

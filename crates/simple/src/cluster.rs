@@ -9,7 +9,7 @@ use crate::setup::{PROTOCOL, Setup, Subject};
 use crate::shape::Role;
 use crate::{Actor, Failure, Nodes, Passed};
 use serde_json::json;
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_registry::defined_entry;
 use std::any::{Any, type_name};

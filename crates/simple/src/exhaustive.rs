@@ -7,9 +7,9 @@ use crate::requests::Request;
 use crate::setup::{Bounds, Setup, Subject, invalid};
 use crate::show::{Shown, show};
 use crate::{Actor, Cluster, Failure, FailureKind, Passed};
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::{NodeId, RequestId};
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_scenario::RunOptions;
 use splitbrain_search::explore::{
     self, Clients, Ended, Findings, Messages, Options, Report, Search, Violation, explore_with,

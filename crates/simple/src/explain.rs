@@ -4,7 +4,7 @@ use crate::properties::{Kind, failure_of};
 use crate::setup::{Setup, Subject};
 use crate::show::{Shown, show};
 use crate::{Failure, FailureKind};
-use splitbrain_core::node::actor::FALSE_WITH;
+use splitbrain_core::design::FALSE_WITH;
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Finished, Prepared, RunOptions, ScenarioFile, VerdictKind};

@@ -9,8 +9,8 @@ use crate::view::{Fields, shortened};
 use crate::{Actor, Cx};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use splitbrain_core::interned::intern;
-use splitbrain_core::node::actor::Design;
+use splitbrain_core::compact::interned::intern;
+use splitbrain_core::design::Design;
 use splitbrain_core::node::{
     Context, Delays, Harness, Nanos, Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, RequestId, Requires,
     Stable, StateConstraint,

@@ -5,7 +5,7 @@ use crate::family::{Actors, Copied, Fact, Ignored, Source};
 use crate::history::History;
 use crate::properties::{Check, Kind, Rules};
 use crate::{Actor, Nodes};
-use splitbrain_core::node::actor::{FALSE_WITH, never_true};
+use splitbrain_core::design::{FALSE_WITH, never_true};
 use splitbrain_core::node::{NodeId, SortedSet};
 use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, ensure};

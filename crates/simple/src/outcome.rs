@@ -1,7 +1,7 @@
 //! The result of a sweep, a hunt or an exhaustive search.
 
-use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::escape::joined;
+use splitbrain_core::text::sheet::Sheet;
 use std::fmt;
 use std::path::PathBuf;
 

@@ -3,12 +3,12 @@
 use crate::Nodes;
 use crate::evidence::Reader;
 use crate::shape::Shape;
-use splitbrain_core::node::actor::never_true;
+use splitbrain_core::design::never_true;
 use std::any::Any;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub(crate) use splitbrain_core::node::actor::{Property, PropertyKind as Kind};
+pub(crate) use splitbrain_core::design::{Property, PropertyKind as Kind};
 
 /// Returns the beginning of the evidence if a property fails.
 pub(crate) fn failure_of(Property { kind, name }: &Property) -> String {

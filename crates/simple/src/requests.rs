@@ -2,7 +2,7 @@
 
 use serde::{Serialize, Serializer};
 use serde_json::Value;
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::{ClientId, Family, Stream, debug_is_display};
 use splitbrain_core::spec::family::{Generator, ReadBack};
 use splitbrain_core::spec::history::{Event, Stage};

@@ -5,7 +5,7 @@ use crate::outcome::SEED_VARIABLE;
 use crate::properties::{is_raised, raise};
 use crate::setup::{Subject, invalid};
 use crate::{Failure, FailureKind, Passed};
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_results::Journal;

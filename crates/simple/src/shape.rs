@@ -1,10 +1,10 @@
 //! What a cluster of actors looks like from the outside: its roles, its requests and its times.
 
 use crate::requests::OF_STORE;
-use splitbrain_core::node::actor::FailureLimit;
-use splitbrain_core::node::external::Operations;
+use splitbrain_core::design::FailureLimit;
 use splitbrain_core::node::{Harness, Leaders, Nanos, NodeId};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::programs::external::Operations;
+use splitbrain_core::text::names::unknown;
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 

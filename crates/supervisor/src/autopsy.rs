@@ -9,7 +9,7 @@ use nix::sys::ptrace;
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::inspection::{Core, Inspection};
+use splitbrain_core::programs::inspection::{Core, Inspection};
 
 /// The signals whose default action dumps a core, unless they are about a limit. See signal(7).
 const FATAL: [i32; 8] = [SIGQUIT, SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGSYS];

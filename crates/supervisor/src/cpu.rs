@@ -3,7 +3,7 @@
 //! The fixed processor has the level x86-64-v3 of the psABI. It lacks AES, like that level: Go would choose its hash
 //! function by it, and with that the order of its maps. The leaves are those of Intel's manual, volume 2A, table 3-8.
 
-use splitbrain_core::node::host::FIXED_CPU;
+use splitbrain_core::programs::host::FIXED_CPU;
 use std::arch::x86_64::{__cpuid_count, CpuidResult};
 use std::sync::LazyLock;
 

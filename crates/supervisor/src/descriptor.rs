@@ -12,7 +12,7 @@ use nix::libc::{S_IFCHR, S_IFDIR, S_IFIFO, S_IFMT, S_IFREG};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::stat::{fstat, major, makedev};
 use nix::unistd::Pid;
-use splitbrain_core::node::monitor::Monitor;
+use splitbrain_core::programs::monitor::Monitor;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

@@ -7,9 +7,9 @@ use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Thread};
 use nix::errno::Errno;
-use splitbrain_core::node::failpoints::{FailpointAction, SharedFailpoints, Side, Strike};
-use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Digest, NodeId};
+use splitbrain_core::programs::failpoints::{FailpointAction, SharedFailpoints, Side, Strike};
+use splitbrain_core::programs::places::CallKind;
 
 /// What a program has to do with the failpoints of its run.
 #[derive(Default)]

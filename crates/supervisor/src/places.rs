@@ -4,11 +4,11 @@ use crate::memory::Memory;
 use crate::stack::{Code, Frame};
 use crate::thread::Thread;
 use cpp_demangle::DemangleOptions;
-use splitbrain_core::node::failpoints::CALLED_BY;
-use splitbrain_core::node::places::{
+use splitbrain_core::node::{Digest, SortedMap};
+use splitbrain_core::programs::failpoints::CALLED_BY;
+use splitbrain_core::programs::places::{
     CallKind, Place, PlaceId, form_of_line, form_of_path, form_of_temporary_path, former_form_of_path,
 };
-use splitbrain_core::node::{Digest, SortedMap};
 use std::sync::Arc;
 
 /// The number of callers in the description of a place.

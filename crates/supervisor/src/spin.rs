@@ -22,7 +22,7 @@ use nix::libc::{self, SIGTRAP};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
 use sample::Sample;
-use splitbrain_core::node::monitor::{Monitor, YieldPoint};
+use splitbrain_core::programs::monitor::{Monitor, YieldPoint};
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 

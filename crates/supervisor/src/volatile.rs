@@ -4,7 +4,7 @@
 use crate::machine::Machine;
 use crate::paths::path_of;
 use splitbrain_core::node::Stream;
-use splitbrain_core::node::monitor::Monitor;
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_kernel::network::Transport;
 use std::os::fd::OwnedFd;
 use std::path::Path;

@@ -2,7 +2,7 @@
 
 use crate::{check_size, entries, in_words, on_progress, on_status, read};
 use serde_json::{Value, json};
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_explain::smallest::{Failing, Shrunk};
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::files::smallest::concise;

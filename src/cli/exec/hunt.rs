@@ -5,8 +5,8 @@
 
 use super::{Options, exit_code, say};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::places::PlaceId;
-use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::programs::places::PlaceId;
+use splitbrain_core::text::escape::QUOTE;
 use splitbrain_host::disk::{FileSystem, Image};
 use splitbrain_host::exec::{Cut, CutPoint, Ending, Exec, Feed, Leftover, Observer, Ran, Start, Streams};
 use splitbrain_host::log::short;

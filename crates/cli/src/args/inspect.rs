@@ -2,8 +2,8 @@
 
 use crate::args::OneRun;
 use clap::Args;
-use splitbrain_core::node::inspection::Breakpoint;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::inspection::Breakpoint;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]

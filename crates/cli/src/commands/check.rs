@@ -6,7 +6,7 @@ use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, unless_interrupted};
 use crate::shared::write::{Destination, Format, claim, protect, write_files};
 use serde_json::json;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use splitbrain_report::history::checker::{HistoryFile, histories};
 use splitbrain_report::history::consistency;
 use splitbrain_report::history::linearizability::Checked;

@@ -3,7 +3,7 @@
 use crate::shared::output::{Failure, print};
 use crate::shared::write::{Format, Kind, claim, write_files};
 use clap_mangen::Man;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use std::path::Path;
 
 pub(crate) fn run(program: clap::Command, folder: &Path) -> Result<u8, Failure> {

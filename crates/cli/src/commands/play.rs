@@ -10,8 +10,8 @@ use crate::shared::output::{Failure, print};
 use crate::shared::provenance::stamped;
 use crate::shared::set_aside;
 use crate::shared::signals::EXIT_CODE;
-use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::escape::joined;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_report::page::Session;
 use splitbrain_report::text::run::command;
 

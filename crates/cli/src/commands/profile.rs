@@ -8,7 +8,7 @@ use crate::shared::progress::Progress;
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{Destination, Format, Kind, claim, write_files};
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_experiment::Unmeasured;
 use splitbrain_experiment::profile::{Gauge, Profile, Stress, Subject};
 use splitbrain_registry::find;

@@ -21,7 +21,7 @@ use crate::shared::{executables, link, read, travel};
 use answer::{Answer, Replayed};
 use judgement::{Recorded, judge};
 use serde_json::Value;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::find;
 use splitbrain_report::files::failure::FailureFile;

@@ -18,7 +18,7 @@ use crate::shared::write::{Destination, Format, Kind, claim};
 use crash_points::crash_everywhere;
 use junit::Junit;
 use serde_json::json;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_explain::smallest::Failing;
 use splitbrain_report::files::{json::ENGINE, measured};

@@ -8,7 +8,7 @@ use crate::shared::open::{Opened, check_schedule, open_without_start};
 use crate::shared::output::{Failure, print, print_data, print_error, print_json, warn_once};
 use crate::shared::read::{self, Kind};
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use splitbrain_report::text::table::count;
 use splitbrain_scenario::{Problem, ScenarioError, Seed, isolation};
 

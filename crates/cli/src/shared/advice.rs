@@ -1,7 +1,7 @@
 //! Suggests what the user may have meant by a name that matches no file.
 
 use crate::shared::catalog::{Catalog, SCENARIOS, short_name};
-use splitbrain_core::spec::names::nearest;
+use splitbrain_core::text::names::nearest;
 use splitbrain_scenario::id_of;
 use std::path::Path;
 

@@ -5,7 +5,7 @@
 
 use crate::shared::files::{in_folder, json_files, on_disk, unreadable};
 use crate::shared::output::{Failure, say};
-use splitbrain_core::node::monitor::Progress;
+use splitbrain_core::programs::monitor::Progress;
 use splitbrain_registry::{Entry, named};
 use splitbrain_results::Input;
 use std::path::{Component, Path, PathBuf};

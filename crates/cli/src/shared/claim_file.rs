@@ -6,7 +6,7 @@ use crate::shared::catalog::Catalog;
 use crate::shared::open::open;
 use crate::shared::output::Failure;
 use crate::shared::read;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_experiment::{Claim, Evidence};
 use splitbrain_scenario::Problem;
 use std::path::Path;

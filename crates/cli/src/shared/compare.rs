@@ -6,7 +6,7 @@ use crate::shared::open::{Opened, open};
 use crate::shared::output::{Failure, print};
 use serde_json::json;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use splitbrain_report::text::compare::difference;
 use splitbrain_report::text::run::command;
 use splitbrain_scenario::{Finished, RunOptions, Seed};

@@ -1,7 +1,7 @@
 //! Finds files on disk.
 
 use crate::shared::output::{Failure, plain, warn_once};
-use splitbrain_core::text::decoded;
+use splitbrain_core::text::reading::decoded;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};

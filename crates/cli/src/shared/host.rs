@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 use splitbrain_core::node::Digest;
-use splitbrain_core::node::host::{Access, HostRecord, Inputs};
+use splitbrain_core::programs::host::{Access, HostRecord, Inputs};
 use splitbrain_scenario::{Finished, Prepared, RunOptions};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -3,9 +3,9 @@
 
 use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
-use splitbrain_core::spec::escape;
-use splitbrain_core::spec::sheet::Sheet;
-pub(crate) use splitbrain_core::text::plain;
+use splitbrain_core::text::escape;
+pub(crate) use splitbrain_core::text::reading::plain;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_report::text::problems;
 use splitbrain_scenario::ScenarioError;
 use std::fmt;

@@ -2,7 +2,7 @@
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish, ProgressStyle};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use std::time::Duration;
 
 /// The time between two updates of the elapsed time.

@@ -8,7 +8,7 @@ pub(crate) mod packed;
 
 use crate::args::Command;
 use crate::shared::output::Failure;
-use splitbrain_core::node::host::HostRecord;
+use splitbrain_core::programs::host::HostRecord;
 use splitbrain_results::Input;
 use splitbrain_scenario::{json_of, read_text};
 use std::fs::File;

@@ -12,7 +12,7 @@ pub(crate) use kind::{Format, Kind};
 
 use crate::shared::output::Failure;
 use destination::Found;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use std::collections::BTreeSet;
 use std::fs::{self, FileType, Metadata, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write};

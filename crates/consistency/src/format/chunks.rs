@@ -1,7 +1,7 @@
 //! Splits a stream into chunks that can be parsed on their own, so that a large file is never in memory as a whole.
 
 use crate::history::BadLine;
-use splitbrain_core::text::{self, Decoded, NotText};
+use splitbrain_core::text::reading::{self, Decoded, NotText};
 use std::io::Read;
 
 /// The number of bytes that decide the format, and of those that are read at a time after them. The events of a small
@@ -33,14 +33,14 @@ pub(super) struct Chunks<R> {
 impl<R: Read> Chunks<R> {
     /// Reads the first block.
     pub fn new(input: R) -> Result<Self, BadLine> {
-        let mut chunks = Chunks { input: text::decoded(input), buffer: Vec::new(), is_finished: false, lines: 0 };
+        let mut chunks = Chunks { input: reading::decoded(input), buffer: Vec::new(), is_finished: false, lines: 0 };
         chunks.read(FIRST_BLOCK)?;
         Ok(chunks)
     }
 
     /// Returns the first block as text.
     pub fn head(&self) -> Result<String, BadLine> {
-        text::check_start(&self.buffer).map_err(|error| bad_line(&error, 0))?;
+        reading::check_start(&self.buffer).map_err(|error| bad_line(&error, 0))?;
         as_text(&self.buffer, 0)
     }
 
@@ -114,7 +114,7 @@ pub(super) fn count_lines(bytes: &[u8]) -> u32 {
 
 /// Returns a chunk as text. `before` is the number of lines before it.
 fn as_text(chunk: &[u8], before: u32) -> Result<String, BadLine> {
-    let text = text::complete(chunk).map_err(|error| bad_line(&error, before))?;
+    let text = reading::complete(chunk).map_err(|error| bad_line(&error, before))?;
     if text.is_ascii() {
         return Ok(text);
     }

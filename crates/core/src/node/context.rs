@@ -1,9 +1,9 @@
 //! The interface between a handler and the outside world: [`Context`], and the [`Effect`]s that it collects.
 
-use crate::node::external::{LogKind, LogLine, Surroundings};
 use crate::node::{
     Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Span, Stable, StepEnv,
 };
+use crate::programs::external::{LogKind, LogLine, Surroundings};
 
 /// An action that a handler has asked for. The effects of a step form one list, in the order of the calls.
 pub enum Effect<N: Node> {

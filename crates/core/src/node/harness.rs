@@ -30,7 +30,7 @@ pub struct Harness {
     /// Whether the nodes have processes that the fault `kill` can end.
     pub has_processes: bool,
     /// What the nodes can do if they run real programs.
-    pub abilities: super::external::Abilities,
+    pub abilities: crate::programs::external::Abilities,
     /// Why no leader is ever known although the family has leaders. Plans then hit random nodes instead, and a scenario
     /// must not target one.
     pub hides_leaders: Option<&'static str>,
@@ -70,17 +70,17 @@ pub struct Harness {
     /// The settings that a measure needs to show anything. A chart adds them if its scenario lacks them.
     pub measure_needs: &'static [super::workload::MeasureNeeds],
     /// `None` unless the nodes are actors.
-    pub design: Option<super::actor::Design>,
+    pub design: Option<crate::design::Design>,
 }
 
 impl Harness {
     /// Returns what observes the names in the code of the nodes, if no compiler has checked them.
-    pub fn watcher(&self) -> Option<&dyn super::actor::Watcher> {
+    pub fn watcher(&self) -> Option<&dyn crate::design::Watcher> {
         Some(&*self.design.as_ref()?.watch.as_ref()?.0)
     }
 
     /// Returns the faults that the nodes rule out.
-    pub fn assumptions(&self) -> super::actor::Assumptions {
+    pub fn assumptions(&self) -> crate::design::Assumptions {
         self.design.as_ref().map(|design| design.assumes).unwrap_or_default()
     }
 }

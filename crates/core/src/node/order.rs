@@ -1,6 +1,6 @@
 //! What a fault asks of a node or its machine, and the text of that in traces and schedules.
 
-use crate::interned::intern;
+use crate::compact::interned::intern;
 use crate::node::NodeId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! How the exhaustive search sees that an option has acted. A pass says nothing about an option that has not.
 
-use super::{Fact, Node};
+use crate::node::{Fact, Node};
 
 /// An option that a configuration turns on.
 pub struct Sign<N: Node> {

@@ -43,7 +43,7 @@ pub trait Stable: Default + Clone {
     }
 
     /// Returns what a record does to files, so that an explanation can follow the bytes of a lost write.
-    fn file_changes(record: &Self::Record) -> Vec<super::external::FileChange> {
+    fn file_changes(record: &Self::Record) -> Vec<crate::programs::external::FileChange> {
         let _ = record;
         Vec::new()
     }
@@ -249,7 +249,7 @@ pub trait Node: Sized + 'static {
     }
 
     /// Returns the timer that stands for an order, or for an event of the node's machine. It fires without being set.
-    fn timer_for(_: super::external::Event) -> Option<Self::Timer> {
+    fn timer_for(_: crate::programs::external::Event) -> Option<Self::Timer> {
         None
     }
 
@@ -260,7 +260,7 @@ pub trait Node: Sized + 'static {
 
     /// Returns the line of a fact from `Context::log_as`. It goes to the trace at once, and nowhere else.
     #[inline(always)]
-    fn line_of(_: &Fact<Self>) -> Option<&super::external::LogLine> {
+    fn line_of(_: &Fact<Self>) -> Option<&crate::programs::external::LogLine> {
         None
     }
 

@@ -214,7 +214,7 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     const MEASURED_WITH_READ_BACK: &'static [&'static str] = &[];
 
     /// What the engine must know if the nodes are machines with real programs. Other families keep `None`.
-    const MACHINES: Option<super::machines::Machines<Self>> = None;
+    const MACHINES: Option<crate::programs::machines::Machines<Self>> = None;
 
     /// The memory of the checks.
     type Oracle: Oracle<Self>;

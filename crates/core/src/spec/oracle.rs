@@ -3,8 +3,8 @@
 use crate::node::{Family, Nanos, NodeId, Outcome, RequestId};
 use crate::spec::evidence::Evidence;
 use crate::spec::family::Invariant;
-use crate::spec::names::unknown;
 use crate::spec::sometimes::Sometimes;
+use crate::text::names::unknown;
 use serde::de::DeserializeOwned;
 use std::hash::Hash;
 

@@ -2,8 +2,8 @@
 
 #![expect(missing_docs, reason = "the names of these fields say what they hold")]
 
-use crate::node::external::Operations;
 use crate::node::{Harness, Leaders};
+use crate::programs::external::Operations;
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Invariant};
 
 /// The constants of [`FamilySpec`], under the same names.

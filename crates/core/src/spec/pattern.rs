@@ -3,7 +3,7 @@
 use crate::node::{NodeId, deserialised_from_text, serialised_as_text};
 use crate::spec::family::FactShape;
 use crate::spec::field::has_form;
-use crate::spec::names::unknown;
+use crate::text::names::unknown;
 use serde::Serialize;
 use serde_json::Value;
 use std::fmt;

@@ -2,9 +2,9 @@
 
 use crate::erased::{AnyOp, FamilyHistory};
 use splitbrain_core::node::{ClientId, NodeId, Stream};
+use splitbrain_core::programs::machines::{Round, Rounds};
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::Event;
-use splitbrain_core::spec::machines::{Round, Rounds};
 
 /// The number of an operation in a run.
 #[derive(Clone, Copy, Debug)]

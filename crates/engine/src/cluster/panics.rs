@@ -1,7 +1,7 @@
 //! Catches panics in the code of protocols and families, so that splitbrain can report them as violations with their
 //! location. The panic hook saves the details, and `Panic::origin` determines whose code panicked.
 
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::fmt;

@@ -5,10 +5,10 @@ use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::{Sending, Transport};
 use crate::observe::trace::{FaultNote, Recording, TraceEvent};
-use splitbrain_core::node::external::FileChange;
-use splitbrain_core::node::external::{LogKind, LogLine};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{BugCount, NodeId, Outcome, RequestId, correction};
+use splitbrain_core::programs::external::FileChange;
+use splitbrain_core::programs::external::{LogKind, LogLine};
 use splitbrain_core::spec::family::Leadership;
 use std::fmt::{Debug, Display};
 

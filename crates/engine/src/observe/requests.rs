@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Nanos, NodeId};
-use splitbrain_core::percentile;
+use splitbrain_core::values::percentile;
 use std::ops::Range;
 
 /// How a request ended.

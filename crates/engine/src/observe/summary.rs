@@ -7,9 +7,9 @@ use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::Serialize;
 use splitbrain_core::node::{BugCount, Nanos, NodeId, serialised_as_text};
-use splitbrain_core::percentile;
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_core::values::percentile;
 use std::fmt;
 
 /// The name under which a run counts the disks that it has damaged although the default budget was used up.

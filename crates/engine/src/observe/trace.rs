@@ -5,8 +5,8 @@ use crate::observe::message_names::{Link, MessageNames};
 use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
-use splitbrain_core::node::external::FileChange;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::programs::external::FileChange;
 use splitbrain_core::spec::picture::{Health, Picture, Votes};
 use std::fmt;
 

@@ -8,7 +8,7 @@ use crate::network::model::ModelChange;
 use crate::observe::summary::Ending;
 use crate::run::{Event, FaultEvent, TimedRun, World};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::failpoints::{Ambush, Armed, Observed};
+use splitbrain_core::programs::failpoints::{Ambush, Armed, Observed};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 

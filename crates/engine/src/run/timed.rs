@@ -13,7 +13,7 @@ use crate::run::livelock::LivelockWatch;
 use crate::run::nemesis::{FAULTS_MAX, SharedNemesis};
 use crate::run::phases::{Losses, Recovery, Settled, WorkloadEnd};
 use crate::run::{Setup, World};
-use splitbrain_core::node::inspection::Inspection;
+use splitbrain_core::programs::inspection::Inspection;
 use std::cell::OnceCell;
 use std::rc::Rc;
 

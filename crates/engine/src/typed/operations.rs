@@ -5,9 +5,9 @@ use crate::clients::workload::ROOM_FOR_OPERATIONS;
 use crate::erased::{AnyOp, FamilyHistory};
 use crate::typed::history::TypedHistory;
 use splitbrain_core::node::{ClientId, NodeId, Outcome, Stream};
+use splitbrain_core::programs::machines::{Round, Rounds};
 use splitbrain_core::spec::family::{FamilySpec, Generator, ReadBack};
 use splitbrain_core::spec::history::{Event, History, Stage};
-use splitbrain_core::spec::machines::{Round, Rounds};
 use std::cell::{Ref, RefCell, RefMut};
 
 /// Keeps every operation and every result until the end of the run, when they become its history.

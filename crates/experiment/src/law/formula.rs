@@ -3,7 +3,7 @@
 use super::ChartPoint;
 use exmex::Express;
 use splitbrain_core::node::SortedMap;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use std::collections::BTreeMap;
 
 /// The longest formula. The parser is recursive, so a much longer one could overflow the stack.

@@ -9,7 +9,7 @@ use smoltcp::wire::{
     Icmpv4DstUnreachable, Icmpv4Packet, Icmpv4Repr, Icmpv6DstUnreachable, Icmpv6Packet, Icmpv6Repr, IpProtocol, IpRepr,
     TcpControl, TcpPacket, TcpRepr, TcpSeqNumber, UDP_HEADER_LEN, UdpPacket, UdpRepr,
 };
-use splitbrain_core::node::monitor::Captured;
+use splitbrain_core::programs::monitor::Captured;
 use std::net::SocketAddr;
 
 /// The default of Linux.

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use splitbrain_core::node::external::LogLine;
 use splitbrain_core::node::{Digest, NodeId, RequestId};
+use splitbrain_core::programs::external::LogLine;
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::family::{FactShape, fact};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};

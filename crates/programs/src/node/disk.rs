@@ -3,8 +3,8 @@
 use super::services::{Call, Services};
 use crate::files::{Change, Fate, Inode};
 use crate::supervised::Machine;
-use splitbrain_core::node::external::FileChange;
 use splitbrain_core::node::{NodeId, Stable};
+use splitbrain_core::programs::external::FileChange;
 use splitbrain_host::disk::{self, HasFolder};
 use splitbrain_kernel::files::Extent;
 use std::fmt;

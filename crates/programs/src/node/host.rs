@@ -11,10 +11,10 @@ use crate::process::{Wait, Wake};
 use crate::program::Runtime;
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain_core::node::external::{Event, LogKind, LogLine};
 use splitbrain_core::node::{
     Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
 };
+use splitbrain_core::programs::external::{Event, LogKind, LogLine};
 use splitbrain_core::spec::evidence::phrase;
 use splitbrain_host::clock::Clock;
 use splitbrain_host::disk;

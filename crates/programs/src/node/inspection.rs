@@ -7,7 +7,7 @@ use super::names::Names;
 use crate::program::Program;
 use crate::supervised::{self, Machine};
 use splitbrain_core::node::Context;
-use splitbrain_core::node::monitor::Monitor;
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_host::disk;
 use splitbrain_host::inspection::{copy_folder, write_disk};
 use splitbrain_host::process::Process;

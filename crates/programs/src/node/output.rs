@@ -8,8 +8,8 @@ use super::services::{self, Call};
 use crate::config::{Config, Workload};
 use crate::family::{Body, Fact, short};
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::programs::monitor::{Monitor, Obstacle};
 use splitbrain_families::replicated_log::LogFact;
 use splitbrain_host::assertions::{self, Assertion, Report};
 

@@ -7,7 +7,7 @@ use crate::chart::series::look_of;
 use crate::text::experiment::amounts::{bare, with_unit};
 use crate::text::experiment::dot::Plot;
 use crate::text::experiment::population::Population;
-use splitbrain_core::percentile;
+use splitbrain_core::values::percentile;
 use splitbrain_experiment::ChartKind;
 
 /// The number of bars in a histogram.

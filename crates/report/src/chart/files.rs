@@ -6,7 +6,7 @@ use crate::files::json::ENGINE;
 use crate::text::experiment::dot::{Plot, Shown, plots};
 use crate::text::experiment::timeline::Timeline;
 use crate::text::experiment::{Results, caption, target};
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use splitbrain_experiment::{ChartKind, Drawn, Expectation, Experiment, Measured, Unit};
 use splitbrain_scenario::Finished;
 

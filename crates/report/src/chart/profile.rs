@@ -15,7 +15,7 @@ use crate::text::experiment::caption::{clusters, losses, transport_of};
 use crate::text::experiment::dot::Dot;
 use crate::text::profiled::{command, method, repeat};
 use crate::text::table::count;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, Stress, Subject};
 use splitbrain_experiment::{Unit, caveats_of};
 

@@ -1,6 +1,6 @@
 //! Writes tables as CSV, with one line per row.
 
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 
 /// A table whose rows all have the same number of fields.
 pub struct Csv(csv::Writer<Vec<u8>>);

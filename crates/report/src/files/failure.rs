@@ -5,7 +5,7 @@ use crate::text::trace::{begins_step, entry};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use splitbrain_core::node::Digest;
-use splitbrain_core::node::host::HostRecord;
+use splitbrain_core::programs::host::HostRecord;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::Seed;
 use splitbrain_search::hunt::Cause;

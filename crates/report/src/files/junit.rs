@@ -2,7 +2,7 @@
 
 use quick_xml::Writer;
 use quick_xml::events::{BytesDecl, BytesText, Event};
-use splitbrain_core::spec::escape::{joined, line};
+use splitbrain_core::text::escape::{joined, line};
 use splitbrain_scenario::VerdictKind;
 use splitbrain_search::sweep::SweepReport;
 use std::io;

@@ -1,7 +1,7 @@
 //! Escapes text for SVG and HTML.
 
 use quick_xml::escape::partial_escape;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 
 /// Escapes the text between two tags. XML allows no control characters, not even as entities.
 pub(crate) fn escaped(text: &str) -> String {

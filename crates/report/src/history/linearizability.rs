@@ -8,8 +8,8 @@ use splitbrain_consistency::linearizable::evidence::Evidence;
 use splitbrain_consistency::linearizable::turns::{CheckedHistory, Verdict};
 use splitbrain_consistency::workloads::{Report, Workload};
 use splitbrain_core::node::{Nanos, SortedMap};
-use splitbrain_core::percentile;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
+use splitbrain_core::values::percentile;
 use splitbrain_scenario::VerdictKind;
 
 /// The result of checking a history against one consistency model.

@@ -8,8 +8,8 @@ use splitbrain_consistency::transactions::{
     ALIASES, Edge, Ending, Finding, History, Kind, MODELS, Model, Report, Scope, Standing,
 };
 use splitbrain_core::node::{SortedMap, SortedSet};
-use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::escape::joined;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_scenario::VerdictKind;
 
 /// Returns the models that a history has the information for.

@@ -5,7 +5,7 @@ use crate::text::table::{columns, number};
 use crate::text::trace::one;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_scenario::{Divergence, Finished};

@@ -2,8 +2,8 @@
 
 use crate::text::run::command;
 use crate::text::table::{columns, count, number};
-use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::escape::joined;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_scenario::{Scenario, VerdictKind};
 use splitbrain_search::crash_points::{CrashPoint, Crashed, StepKind};
 

@@ -16,7 +16,7 @@ use crate::text::table::count;
 use numbers::Numbers;
 use serde_json::{Value, json};
 use splitbrain_core::spec::measure::Sample;
-use splitbrain_core::spec::sheet::{Sheet, capitalised, sentence};
+use splitbrain_core::text::sheet::{Sheet, capitalised, sentence};
 use splitbrain_experiment::{
     Bound, ChartKind, ControlFinding, Expectation, Experiment, Finding, Measured, Vacuity, bounds, caveats, drawn,
     findings, vacuities,

@@ -2,8 +2,8 @@
 
 use crate::text::table::{count, number};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::escape::joined;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_scenario::{Expect, Scenario};
 use splitbrain_search::explore::{
     Bounds, EVENTUALLY, Ended, Exploration, Explored, Findings, Options, Report, Violation,

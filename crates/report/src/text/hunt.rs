@@ -7,7 +7,7 @@ use crate::text::vocabulary::{Vocabulary, listed};
 use crate::text::{properties, schedule};
 use serde_json::{Value, json};
 use splitbrain_core::node::SortedSet;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_explain::examined::Examined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};

@@ -1,7 +1,7 @@
 //! Reports what the machines know about a failed run: the stack of a crash, and what the disks have lost.
 
 use serde_json::{Value, json};
-use splitbrain_core::node::failpoints::ObservedCall;
+use splitbrain_core::programs::failpoints::ObservedCall;
 use splitbrain_engine::observe::trace::Line;
 use splitbrain_explain::examined::{Crash, Examined};
 use splitbrain_explain::lost_bytes::{Destruction, Harm};

@@ -1,7 +1,7 @@
 //! Lists the places that the servers of a run have reached.
 
 use crate::text::table::number;
-use splitbrain_core::node::failpoints::ObservedCall;
+use splitbrain_core::programs::failpoints::ObservedCall;
 use std::collections::BTreeMap;
 
 /// Returns a line for each place, in the order of their first calls.

@@ -1,7 +1,7 @@
 //! Formats the errors of a scenario like those of rustc: with the line, and a marker below the error.
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use splitbrain_scenario::{Problem, ProblemKind, ScenarioError};
 use std::ops::Range;
 

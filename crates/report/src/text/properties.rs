@@ -2,8 +2,8 @@
 
 use crate::text::table::count;
 use serde_json::{Value, json};
-use splitbrain_core::spec::sheet::Sheet;
 use splitbrain_core::spec::sometimes::{Property, PropertyKind, Sometimes};
+use splitbrain_core::text::sheet::Sheet;
 
 fn result(property: Property) -> &'static str {
     match property.kind {

@@ -8,7 +8,7 @@ use crate::text::{trace, twice};
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::summary::{Ending, FaultCount, Summary};

@@ -6,7 +6,7 @@ use crate::text::told::Teller;
 use crate::text::trace;
 use crate::text::vocabulary::{Vocabulary, check_in_words};
 use splitbrain_core::node::Harness;
-use splitbrain_core::node::external::LogKind;
+use splitbrain_core::programs::external::LogKind;
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_explain::explanation::Explanation;

@@ -7,7 +7,7 @@ use crate::text::steps::Steps;
 use crate::text::table::{count, number};
 use crate::text::vocabulary::Vocabulary;
 use splitbrain_core::node::SortedSet;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_explain::smallest::{Explained, Shrunk, Smallest};
 use splitbrain_scenario::VerdictKind;
 use splitbrain_search::shrink::{Failure, Phase, Stage};

@@ -8,7 +8,7 @@ use crate::text::vocabulary::{Vocabulary, check_in_words, listed};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_experiment::may_differ;
 use splitbrain_registry::Entry;

@@ -1,6 +1,6 @@
 //! Formats numbers and columns for all reports.
 
-pub use splitbrain_core::spec::sheet::count;
+pub use splitbrain_core::text::sheet::count;
 
 /// Formats a whole number with commas between groups of three digits: `48,211`.
 pub fn number(number: u64) -> String {

@@ -5,8 +5,8 @@
 use crate::text::table::count;
 use crate::text::trace;
 use crate::text::vocabulary::{Vocabulary, listed, request_in_words};
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::programs::external::LogKind;
 use splitbrain_core::spec::story::by_number;
 use splitbrain_engine::faults::crash_point::CrashPoint;
 use splitbrain_engine::observe::fields;

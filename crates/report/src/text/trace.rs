@@ -9,9 +9,9 @@
 //! 0.155000120        13  n1   <- n3  RequestVote#1 { term: t1, last_index: i0, last_term: t0 }
 //! ```
 
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
-use splitbrain_core::spec::escape;
+use splitbrain_core::programs::external::LogKind;
+use splitbrain_core::text::escape;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_engine::transcript::words::Words;
 

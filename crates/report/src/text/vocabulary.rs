@@ -103,7 +103,7 @@ pub(crate) fn check_in_words(check: &str) -> String {
 
 /// Joins words with commas and a final "and".
 pub(crate) fn listed(words: impl IntoIterator<Item = impl ToString>) -> String {
-    splitbrain_core::spec::sheet::listed(words.into_iter().map(|word| word.to_string()).collect())
+    splitbrain_core::text::sheet::listed(words.into_iter().map(|word| word.to_string()).collect())
 }
 
 /// Rewrites each entry of a log: `[t2 noop]` is the no-op of term 2.

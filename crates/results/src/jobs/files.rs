@@ -4,7 +4,7 @@ use super::{Nightly, SbatchOptions, ShardCommand, short_name, utf8};
 use crate::shell::{program, program_name, quoted};
 use crate::{Shard, failed};
 use serde_json::json;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use std::path::Path;
 
 /// Uses only the cores that Slurm has given to the job.

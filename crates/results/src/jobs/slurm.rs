@@ -7,7 +7,7 @@ use super::sbatch::number_of;
 use super::{Job, JobIds, SbatchOptions, ranges};
 use crate::shell::quoted;
 use crate::{Campaign, Shard, failed};
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};

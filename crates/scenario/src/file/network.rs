@@ -5,7 +5,7 @@ use crate::file::delays::quantiles::resolve;
 use crate::text::problem::Problem;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Harness, Nanos, NodeId};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::config::{LinkChange, NetworkConfig, Override, Transport};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::network::latency::{Delay, Draw};

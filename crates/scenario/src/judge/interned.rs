@@ -1,7 +1,7 @@
 //! Names that are constants in a run, and texts in a file.
 
 use serde::{Deserialize, Deserializer, Serialize};
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 
 /// The name of a check, a fact, a feature or a counter. Each one that is read stays in memory, but only once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,10 +1,10 @@
 //! What a caller can ask of a run, and the answers. Only a detour or a nemesis changes what happens in the run.
 
-use splitbrain_core::node::failpoints::Observed;
-use splitbrain_core::node::host::Inputs;
-use splitbrain_core::node::inspection::Inspection;
-use splitbrain_core::node::monitor::{Captured, Obstacle, Progress};
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::failpoints::Observed;
+use splitbrain_core::programs::host::Inputs;
+use splitbrain_core::programs::inspection::Inspection;
+use splitbrain_core::programs::monitor::{Captured, Obstacle, Progress};
 use splitbrain_core::spec::measure::Arguments;
 use splitbrain_engine::erased::Mark;
 use splitbrain_engine::observe::requests::Requests;

@@ -6,7 +6,7 @@ use crate::text::document::{Document, Object};
 use crate::text::problem::{Problem, ProblemKind};
 use serde_json::{Value, json};
 use splitbrain_core::node::Harness;
-use splitbrain_core::spec::names::{nearest, slip_of};
+use splitbrain_core::text::names::{nearest, slip_of};
 
 /// The other names that people often write at the top of a scenario.
 const SHORT_KEYS: &[&str] = &["latency", "duration", "clients", "loss", "description", "name"];

@@ -1,7 +1,7 @@
 //! Recognises a file of Docker Compose, and says how to describe the same system.
 
 use serde_json::Value;
-use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::text::escape::QUOTE;
 
 /// The keys of a service, and what replaces them in its role.
 const KEYS: [[&str; 2]; 10] = [

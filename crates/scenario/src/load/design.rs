@@ -6,7 +6,7 @@ use crate::text::problem::Problem;
 use crate::text::source::read_text;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use splitbrain_core::node::actor::Assumptions;
+use splitbrain_core::design::Assumptions;
 use splitbrain_core::node::{Harness, Nanos, Span};
 use splitbrain_engine::config::{Order, WorkloadConfig};
 use std::ops::Range;

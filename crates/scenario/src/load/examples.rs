@@ -2,7 +2,7 @@
 
 use crate::text::problem::{Problem, ProblemKind};
 use crate::text::sections::lies_in;
-use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::text::escape::QUOTE;
 
 /// The examples of each section. The first ones are for an unknown key outside of all sections.
 #[rustfmt::skip]

@@ -4,7 +4,7 @@
 //! same files as the user's own.
 
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::host::{FIXED_CPU, HostRecord, LOCATIONS, is_inherited};
+use splitbrain_core::programs::host::{FIXED_CPU, HostRecord, LOCATIONS, is_inherited};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

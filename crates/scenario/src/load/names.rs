@@ -10,8 +10,8 @@ use crate::text::problem::Problem;
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Harness, Nanos, PlantedBug};
 use splitbrain_core::spec::family::{FactShape, Invariant};
-use splitbrain_core::spec::names::{meant, slip_of, unknown};
 use splitbrain_core::spec::pattern::Pattern;
+use splitbrain_core::text::names::{meant, slip_of, unknown};
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 

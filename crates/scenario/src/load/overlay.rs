@@ -13,7 +13,7 @@ use crate::text::verbatim::{is_text, reaches_program};
 use crate::text::yaml::plain_scalar;
 use serde_json::{Value, json};
 use splitbrain_core::node::NodeRole;
-use splitbrain_core::spec::names::meant;
+use splitbrain_core::text::names::meant;
 
 /// The maximum number of keys in the path of an override.
 const OVERRIDE_DEPTH_MAX: usize = 64;

@@ -8,7 +8,7 @@ use crate::protocol::short_names::SHORT_NAMES;
 use serde_json::{Value, json};
 use splitbrain_core::node::schema_of;
 use splitbrain_core::schemas;
-use splitbrain_core::spec::names::any_case;
+use splitbrain_core::text::names::any_case;
 
 schemas! {
     SeedRange, "SeedRange", {

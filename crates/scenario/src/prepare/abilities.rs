@@ -3,11 +3,11 @@
 use crate::file::scenario_file::ScenarioFile;
 use crate::protocol::node_kind::NodeKind;
 use crate::text::problem::Problem;
-use splitbrain_core::node::external::NamedAction;
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::places::check_pattern;
 use splitbrain_core::node::{Harness, Nanos};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::programs::external::NamedAction;
+use splitbrain_core::programs::places::check_pattern;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::config::Transport;
 use splitbrain_engine::faults::declared::{Fault, Kind, Request, Target};
 use splitbrain_engine::overrides::Draw;

@@ -9,8 +9,8 @@ use crate::load::scenario::Scenario;
 use crate::protocol::erased::Configured;
 use crate::text::problem::Problem;
 use splitbrain_core::node::Harness;
-use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::outline::Outline;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::faults::declared::Kind;
 
 /// A protocol that lists no kinds of messages accepts all, and a run checks them.

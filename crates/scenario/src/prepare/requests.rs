@@ -4,7 +4,7 @@ use crate::file::scenario_file::ScenarioFile;
 use crate::protocol::erased::ProtocolType;
 use crate::text::problem::Problem;
 use splitbrain_core::node::{Harness, NodeId, SortedMap};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::erased::GuestOp;
 use splitbrain_engine::faults::declared::{Fault, Kind, Target};

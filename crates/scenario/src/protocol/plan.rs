@@ -18,7 +18,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use splitbrain_core::node::{Feature, Nanos, NodeId};
 use splitbrain_core::spec::family::FactRoles;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::faults::declared::{Fault, Kind, Length, Shape};
 use std::sync::LazyLock;
 

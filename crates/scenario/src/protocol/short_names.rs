@@ -1,6 +1,6 @@
 //! Other names of protocols, for the registry and the schema.
 
-use splitbrain_core::spec::names::meant;
+use splitbrain_core::text::names::meant;
 
 /// Other common names of protocols, and their full names.
 pub const SHORT_NAMES: [(&str, &str); 12] = [

@@ -6,9 +6,9 @@ use crate::prepare::prepared::Prepared;
 use crate::protocol::node_kind::NodeKind;
 use crate::run::replay::Replay;
 use crate::text::problem::ScenarioError;
-use splitbrain_core::interned::intern;
-use splitbrain_core::node::monitor::Progress;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::{Harness, Nanos, Need, NodeRole};
+use splitbrain_core::programs::monitor::Progress;
 use splitbrain_core::spec::measure::MeasureInfo;
 
 impl Prepared {

@@ -6,7 +6,7 @@ use crate::prepare::prepared::Prepared;
 use crate::run::single::KEEPS_RUNNING;
 use crate::text::problem::{Problem, ProblemKind, ScenarioError};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::monitor::{Obstacle, Progress};
+use splitbrain_core::programs::monitor::{Obstacle, Progress};
 use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
 use splitbrain_engine::observe::summary::Ending;
 

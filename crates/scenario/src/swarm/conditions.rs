@@ -4,7 +4,7 @@ use crate::load::overlay::apply_override;
 use crate::protocol::scale::part;
 use crate::swarm::{Draws, Swarm, merge};
 use serde_json::{Value, json};
-use splitbrain_core::node::actor::Assumptions;
+use splitbrain_core::design::Assumptions;
 use splitbrain_core::node::{Chance, Nanos, Span};
 
 impl Swarm {

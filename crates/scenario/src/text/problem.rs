@@ -1,8 +1,8 @@
 //! Errors in a scenario. All of them are reported together, so that a user can fix a file in one pass.
 
-use splitbrain_core::spec::escape;
-use splitbrain_core::spec::escape::QUOTE;
-use splitbrain_core::spec::names::nearest;
+use splitbrain_core::text::escape;
+use splitbrain_core::text::escape::QUOTE;
+use splitbrain_core::text::names::nearest;
 use std::fmt;
 use std::ops::Range;
 

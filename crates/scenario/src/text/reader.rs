@@ -7,7 +7,7 @@ use crate::text::problem::{Problem, ProblemKind};
 use crate::text::verbatim::reaches_program;
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Deserializer, Error as _, Expected, Unexpected, Visitor};
 use serde_json::{Number, Value, json};
-use splitbrain_core::spec::names::meant;
+use splitbrain_core::text::names::meant;
 use std::fmt;
 
 /// Up to this number, a float has all digits of a whole number.

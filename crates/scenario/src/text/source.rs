@@ -2,7 +2,7 @@
 
 use crate::text::problem::ScenarioError;
 use splitbrain_core::node::SortedMap;
-use splitbrain_core::text::{decode, plain};
+use splitbrain_core::text::reading::{decode, plain};
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::Read;

@@ -6,7 +6,7 @@
 use super::Intervention;
 use serde_json::json;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_engine::faults::declared::{Kind, Plant, Request, Target};
 use splitbrain_engine::overrides::NewFate;
 use splitbrain_scenario::{Prepared, ScenarioFile, Sentence};

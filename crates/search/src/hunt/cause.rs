@@ -3,7 +3,7 @@
 use super::unnamed::{UNNAMED, form};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::FailpointAction;
+use splitbrain_core::programs::failpoints::FailpointAction;
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use std::fmt;
 

@@ -1,7 +1,7 @@
 //! Says how far a hunt without a failure has got. The command, the site and the tests of actors all print this.
 
 use super::{Candidate, Hunt};
-use splitbrain_core::spec::sheet::{Sheet, count, listed};
+use splitbrain_core::text::sheet::{Sheet, count, listed};
 use splitbrain_registry::Entry;
 use splitbrain_scenario::Scenario;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};

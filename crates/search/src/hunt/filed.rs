@@ -1,7 +1,7 @@
 //! How a failure relates to those that a folder has.
 
 use serde::Serialize;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use std::fmt;
 use std::path::PathBuf;
 

@@ -1,7 +1,7 @@
 //! Recognises the failures in files that have a sentence but no kind. Earlier releases wrote those.
 
 use crate::shrink::{DETERMINISM, KEEPS_RUNNING, STALLED};
-use splitbrain_core::node::places::form_of_cause;
+use splitbrain_core::programs::places::form_of_cause;
 use splitbrain_core::spec::evidence::first_clause;
 
 /// The kind of the failure in such a file.

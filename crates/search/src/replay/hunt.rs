@@ -3,7 +3,7 @@
 use super::{Findings, Found, Stored};
 use crate::hunt::{Aim, Candidate, Cause, FailureKind, Focus, ForServers, Hunt, Search, Stop, StoredPlace};
 use serde_json::json;
-use splitbrain_core::node::failpoints::Observed;
+use splitbrain_core::programs::failpoints::Observed;
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_registry::Entry;
 use splitbrain_results::Journal;

@@ -1,7 +1,7 @@
 //! Decides whether two runs fail for the same reason.
 
+use splitbrain_core::programs::machines::NOT_READY;
 use splitbrain_core::spec::evidence::Evidence;
-use splitbrain_core::spec::machines::NOT_READY;
 use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_scenario::{Expect, broken_bounds};

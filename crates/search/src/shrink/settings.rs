@@ -3,7 +3,7 @@
 use crate::shrink::Reason;
 use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_faults, variants};
 use rayon::prelude::*;
-use splitbrain_core::node::actor::Assumptions;
+use splitbrain_core::design::Assumptions;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_engine::config::Order;

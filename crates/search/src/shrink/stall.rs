@@ -1,7 +1,7 @@
 //! Finds the few steps after which an `eventually` property of a design can no longer become true.
 
 use crate::shrink::{Failure, Load, Phase, Schedule, first_failure, shrink_steps};
-use splitbrain_core::node::actor::{false_property, never_true};
+use splitbrain_core::design::{false_property, never_true};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::schedule::of_recording;
 

@@ -2,9 +2,9 @@
 
 use super::placeholders::RESERVED;
 use super::{Config, Invalid, Plan, Prefix, Workload};
-use splitbrain_core::node::places::check_pattern;
 use splitbrain_core::node::{Nanos, NodeId};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::programs::places::check_pattern;
+use splitbrain_core::text::names::unknown;
 use splitbrain_families::store::OPERATIONS;
 use splitbrain_host::config::{NODES_MAX, check_machine, require, require_positive};
 use splitbrain_host::history::isolation_level;

@@ -2,7 +2,7 @@
 
 use super::Config;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_supervisor::WORKING_DIRECTORY;
 use std::net::Ipv4Addr;
 

@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::external::Operations;
+use splitbrain_core::programs::external::Operations;
 use splitbrain_families::store::OPERATIONS;
 
 /// What clients do, and which checks apply.

@@ -7,10 +7,10 @@ use super::{Call, Op, Reply, Servers, Settings, Step};
 use crate::config::Workload;
 use splitbrain_consistency::workloads::{Options, finals};
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, SortedMap, SortedSet};
+use splitbrain_core::programs::machines::{Round, Rounds};
 use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::{Event, History, Stage};
-use splitbrain_core::spec::machines::{Round, Rounds};
 use splitbrain_families::store;
 use splitbrain_host::history::converted;
 

@@ -6,11 +6,11 @@ use super::guests::Task;
 use super::host::{Timer, note};
 use crate::config::{Prefix, TestCommand};
 use crate::family::{Call, Fact, Reply};
-use splitbrain_core::node::external::LongRequest;
-use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::{Context, Nanos, Outcome, Purpose, RequestId, Stream};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::programs::external::LongRequest;
+use splitbrain_core::programs::failpoints::Milestone;
 use splitbrain_core::spec::sometimes::PropertyKind;
+use splitbrain_core::text::names::unknown;
 use splitbrain_host::log::Log;
 use splitbrain_supervisor::Exit;
 

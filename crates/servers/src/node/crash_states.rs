@@ -7,8 +7,8 @@
 use super::Server;
 use super::setup::restart_alone;
 use crate::config::Config;
-use splitbrain_core::node::failpoints::{CrashStates, Restart, Side};
 use splitbrain_core::node::{Context, Nanos, NodeId, SortedMap, SortedSet, Stable};
+use splitbrain_core::programs::failpoints::{CrashStates, Restart, Side};
 use splitbrain_host::disk::{Disk, Image, Record};
 use splitbrain_host::process::Event;
 use splitbrain_kernel::files::Request;

@@ -2,10 +2,10 @@
 
 use super::Server;
 use crate::family::Fact;
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::order::Harm;
-use splitbrain_core::node::places::matches_pattern;
 use splitbrain_core::node::{Context, Purpose, Stream};
+use splitbrain_core::programs::external::LogKind;
+use splitbrain_core::programs::places::matches_pattern;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_host::disk::{self, Record};
 use splitbrain_kernel::files::{Change, Content, Inode, Name, ROOT, Tree};

@@ -5,8 +5,8 @@ use super::commands::Test;
 use super::host::no_start;
 use super::service::OF_SERVERS;
 use crate::family::Fact;
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos, Outcome, Stream};
+use splitbrain_core::programs::external::LogKind;
 use splitbrain_host::log::Log;
 use splitbrain_supervisor::{Exit, GuestId};
 

@@ -3,8 +3,8 @@
 use super::Server;
 use crate::config::Plan;
 use splitbrain_core::node::Context;
-use splitbrain_core::node::host::Access;
-use splitbrain_core::node::monitor::{Captured, Monitor};
+use splitbrain_core::programs::host::Access;
+use splitbrain_core::programs::monitor::{Captured, Monitor};
 use splitbrain_host::disk;
 use splitbrain_host::inspection::{Tap, write_disk};
 use splitbrain_host::process::crash_lines;

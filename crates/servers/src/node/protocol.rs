@@ -3,10 +3,10 @@
 use super::Server;
 use crate::config::{Config, Invalid, Plan, Workload};
 use serde_json::{Value, json};
-use splitbrain_core::node::external::{Abilities, NamedAction};
 use splitbrain_core::node::{
     Delays, Feature, FinalReads, Harness, Nanos, Need, NodeId, NodeRole, PlantedBug, Protocol, SortedMap, schema_of,
 };
+use splitbrain_core::programs::external::{Abilities, NamedAction};
 use std::path::PathBuf;
 
 const UNATTENDED: &str = "without `config.driver` or `config.tests`, nothing calls the servers: a run checks only that \

@@ -2,8 +2,8 @@
 
 use super::Server;
 use crate::family::Fact;
-use splitbrain_core::node::monitor::Obstacle;
 use splitbrain_core::node::{Context, Digest, Nanos};
+use splitbrain_core::programs::monitor::Obstacle;
 use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_host::assertions::{self, Assertion, Report};
 use splitbrain_host::log::short;

@@ -10,7 +10,7 @@ use crate::paths::Named;
 use crate::places::Act;
 use crate::program::Program;
 use nix::libc::{self, O_CREAT, O_TRUNC};
-use splitbrain_core::node::places::CallKind;
+use splitbrain_core::programs::places::CallKind;
 use splitbrain_kernel::files::PAGE;
 use std::rc::Rc;
 

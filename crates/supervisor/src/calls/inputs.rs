@@ -5,7 +5,7 @@ use crate::paths::{Named, path_of};
 use crate::program::Program;
 use nix::libc::{self, AT_FDCWD};
 use nix::sys::stat::{SFlag, fstat};
-use splitbrain_core::node::host::Access;
+use splitbrain_core::programs::host::Access;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::Read;

@@ -2,7 +2,7 @@
 
 use super::Machine;
 use super::mounts::{NAME_FILES, PRIVATE, kept};
-use splitbrain_core::node::host::Access;
+use splitbrain_core::programs::host::Access;
 use std::path::{Path, PathBuf};
 
 impl Machine {

@@ -13,7 +13,7 @@ use crate::stdin::Stdin;
 use crate::thread::{Blocker, Futex, Parked, Pending, Process, Thread};
 use crate::wake::Hints;
 use nix::poll::PollFlags;
-use splitbrain_core::node::places::CallKind;
+use splitbrain_core::programs::places::CallKind;
 use splitbrain_kernel::network::SocketId;
 use std::io;
 use std::os::fd::RawFd;

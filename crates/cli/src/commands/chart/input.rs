@@ -9,8 +9,8 @@ use crate::shared::output::{Failure, instead, warn_once};
 use crate::shared::read::{self, Kind};
 use crate::shared::{set_aside, vary};
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape::QUOTE;
-use splitbrain_core::spec::names::nearest;
+use splitbrain_core::text::escape::QUOTE;
+use splitbrain_core::text::names::nearest;
 use splitbrain_experiment::{CRASHES, Experiment, Question, USUAL_SEEDS, second_meaning_at, short_text};
 use splitbrain_report::text::run::{program, quoted};
 use splitbrain_scenario::{

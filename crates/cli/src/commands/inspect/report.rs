@@ -1,9 +1,9 @@
 //! The texts of an inspection.
 
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::inspection::{Core, Findings, Point};
-use splitbrain_core::spec::escape::{QUOTE, joined};
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::programs::inspection::{Core, Findings, Point};
+use splitbrain_core::text::escape::{QUOTE, joined};
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_report::text::run::quoted;
 use splitbrain_report::text::table::{count, number};

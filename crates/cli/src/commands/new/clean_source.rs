@@ -8,7 +8,8 @@ use splitbrain_registry::{Source, SourceFile};
 const MARKS: [&str; 2] = ["planted!(", "use splitbrain_core::marks"];
 
 /// The paths of the inner crates, each with the path under which the crate `splitbrain` exports it.
-const PATHS: [(&str, &str); 4] = [
+const PATHS: [(&str, &str); 5] = [
+    ("splitbrain_core::programs::", "splitbrain::node::"),
     ("splitbrain_core::", "splitbrain::"),
     ("splitbrain_families::", "splitbrain::spec::"),
     ("splitbrain_parts::", "splitbrain::parts::"),

@@ -4,7 +4,7 @@ use super::clean_source::clean;
 use super::rust_crate::NewCrate;
 use crate::shared::catalog::{Catalog, SCENARIOS};
 use crate::shared::output::Failure;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use splitbrain_registry::{Source, named};
 use std::collections::BTreeSet;
 

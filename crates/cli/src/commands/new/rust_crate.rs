@@ -2,7 +2,7 @@
 
 use crate::shared::output::{Failure, print};
 use crate::shared::write::{Kind, claim, write_new};
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::text::escape::joined;
 use splitbrain_report::text::run::quoted_path;
 use std::path::{Path, PathBuf};
 

@@ -3,8 +3,8 @@
 use crate::shared::catalog::{Catalog, SCRIPTS, stem};
 use crate::shared::output::{Failure, print};
 use crate::shared::write::write_new;
-use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::escape::joined;
+use splitbrain_core::text::names::unknown;
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::ScriptFile;
 use std::path::Path;

@@ -3,7 +3,7 @@
 use crate::shared::host::Differences;
 use crate::shared::open::Opened;
 use serde_json::{Value, json};
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_report::text::table::count;
 use splitbrain_report::text::vocabulary::Vocabulary;
 use splitbrain_scenario::Finished;

@@ -3,7 +3,7 @@
 use super::answer::{Answer, Replayed};
 use crate::shared::control::Searcher;
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape::QUOTE;
+use splitbrain_core::text::escape::QUOTE;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{command_on, quoted};
 use splitbrain_report::text::table::{count, number};

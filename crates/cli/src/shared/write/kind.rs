@@ -1,7 +1,7 @@
 //! The kinds of output, and how to recognise a file that splitbrain has written as one of them.
 
 use regex_lite::Regex;
-use splitbrain_core::spec::escape;
+use splitbrain_core::text::escape;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;

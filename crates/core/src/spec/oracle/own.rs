@@ -29,7 +29,7 @@ impl CheckResults {
     pub fn fail_as(&mut self, place: usize, name: &str, evidence: Evidence) {
         if self.violated.is_none() {
             self.check(place, Err(evidence));
-            self.own_name = self.violated.is_some().then(|| crate::interned::intern(name));
+            self.own_name = self.violated.is_some().then(|| crate::compact::interned::intern(name));
         }
     }
 

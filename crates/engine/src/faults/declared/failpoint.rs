@@ -2,9 +2,9 @@
 
 use super::{Failpoint, Length};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::failpoints::{FailpointAction, Selector, Side};
-use splitbrain_core::node::places::CallKind;
-use splitbrain_core::node::places::check_pattern;
+use splitbrain_core::programs::failpoints::{FailpointAction, Selector, Side};
+use splitbrain_core::programs::places::CallKind;
+use splitbrain_core::programs::places::check_pattern;
 
 impl Failpoint {
     pub(crate) fn selector(&self) -> Selector {

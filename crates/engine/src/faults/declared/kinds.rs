@@ -8,11 +8,11 @@ use crate::config::LinkChange;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use splitbrain_core::node::failpoints::{FailpointAction, Side};
 use splitbrain_core::node::order::{Harm, StopSignal};
-use splitbrain_core::node::places::check_pattern;
-use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
+use splitbrain_core::programs::failpoints::{FailpointAction, Side};
+use splitbrain_core::programs::places::check_pattern;
+use splitbrain_core::programs::places::{CallKind, PlaceId};
 use splitbrain_core::spec::pattern::Pattern;
 use std::collections::BTreeSet;
 

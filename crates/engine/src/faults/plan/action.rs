@@ -4,7 +4,7 @@ use super::draw::{Occurrence, part};
 use super::{Links, Remains, Window};
 use crate::faults::crash_point::CrashPoint;
 use crate::faults::declared::{ClockChange, Crash, Damage, Failpoint, Heal, Kind, Unsynced, Walk};
-use splitbrain_core::interned::intern;
+use splitbrain_core::compact::interned::intern;
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
 use splitbrain_core::spec::story::{by_number, some_of};

@@ -4,7 +4,8 @@ use crate::faults::declared::Kind;
 use crate::faults::plan::{NodeFault, Remains, Window};
 use crate::run::faults::Injector;
 use crate::run::{FaultEvent, PendingCrash, TimedTransport, World};
-use splitbrain_core::node::{Nanos, NodeId, external};
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::external;
 
 /// What keeps a node down.
 #[derive(Clone, Copy, Default)]

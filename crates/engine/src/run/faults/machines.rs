@@ -6,9 +6,9 @@ mod failpoints;
 use crate::faults::plan::{NodeFault, Window};
 use crate::run::faults::Injector;
 use crate::run::{FaultEvent, World};
-use splitbrain_core::node::external::{self, LongRequest};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::programs::external::{self, LongRequest};
 use splitbrain_core::spec::sometimes::Sometimes;
 
 #[derive(Default)]

@@ -7,7 +7,8 @@ use crate::faults::plan::NodeFault;
 use crate::run::faults::Disks;
 use crate::run::{FaultEvent, World};
 use serde_json::Value;
-use splitbrain_core::node::{Nanos, NodeId, external};
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::external;
 use splitbrain_core::spec::story::some_of;
 
 /// Begins a fault at each of the nodes.

@@ -2,8 +2,8 @@
 
 use crate::run::World;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::external::Event;
 use splitbrain_core::node::order::Order;
+use splitbrain_core::programs::external::Event;
 
 pub fn transfer(world: &mut World, by: usize, successor: NodeId) {
     let timeout = world.harness.transfer_timeout.expect("the scenario was checked against its protocol");

@@ -7,8 +7,9 @@ use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::observe::summary::Ending;
 use crate::run::{Event, TimedRun, interrupt};
-use splitbrain_core::node::inspection::{Breakpoint, Inspection, Point};
-use splitbrain_core::node::{Nanos, NodeId, external};
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::external;
+use splitbrain_core::programs::inspection::{Breakpoint, Inspection, Point};
 use std::rc::Rc;
 
 impl Cluster {

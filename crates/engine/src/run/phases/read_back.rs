@@ -8,9 +8,9 @@ use crate::clients::workload::ClientAction;
 use crate::observe::summary::{Ending, Summary, TOO_FEW};
 use crate::run::{TimedRun, World};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::programs::machines::{Round, RoundStart, Rounds};
 use splitbrain_core::spec::evidence::phrase;
 use splitbrain_core::spec::family::ReadBack;
-use splitbrain_core::spec::machines::{Round, RoundStart, Rounds};
 
 /// The run as it was when the read-back began.
 pub(crate) struct WorkloadEnd {

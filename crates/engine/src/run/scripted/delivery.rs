@@ -4,7 +4,8 @@ use crate::observe::trace::MessageName;
 use crate::run::scripted::ScriptedRun;
 use crate::run::scripted::names::{Channel, Name};
 use crate::run::scripted::transport::SetTimer;
-use splitbrain_core::node::{Nanos, NodeId, external};
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::programs::external;
 
 /// Why a timer of a node that is up cannot expire.
 enum Unexpired {

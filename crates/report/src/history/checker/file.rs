@@ -8,7 +8,7 @@ use crate::text::table::count;
 use serde_json::json;
 use splitbrain_consistency::format::converted;
 use splitbrain_consistency::history::History;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 

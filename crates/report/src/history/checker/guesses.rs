@@ -5,7 +5,7 @@ use crate::history::linearizability::Checked;
 use serde_json::json;
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
-use splitbrain_core::spec::sheet::Sheet;
+use splitbrain_core::text::sheet::Sheet;
 
 /// The maximum length of a value in a hint, in bytes.
 const VALUE_MAX: usize = 40;

@@ -5,7 +5,7 @@ use splitbrain_consistency::history::Value;
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
 use splitbrain_consistency::{transactions, weak};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 
 /// How to read and check a history. By default, everything is detected. Errors name the options of `check`.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! The values behind a distribution.
 
 use crate::text::experiment::dot::Plot;
-use splitbrain_core::percentile;
+use splitbrain_core::values::percentile;
 use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_experiment::{Sample, interval_of_ratio, value_of};
 

@@ -5,7 +5,7 @@ use crate::text::experiment::axis::AxisText;
 use crate::text::experiment::caption::statistic;
 use crate::text::experiment::dot::{Dot, Plot, Shown};
 use serde_json::{Value, json};
-use splitbrain_core::spec::sheet::listed;
+use splitbrain_core::text::sheet::listed;
 use splitbrain_experiment::{ExperimentFile, RUNS_FOR_A_MEAN, Sample, Target, has_order, interval_of_share};
 
 /// Where one series keeps the target.

@@ -4,7 +4,7 @@ use super::amounts::{amount, chance, downtime, nines_in_words, time};
 use super::{Layout, command};
 use crate::text::experiment::amounts::percent;
 use crate::text::table::{columns, count, number};
-use splitbrain_core::spec::sheet::{Sheet, sentence};
+use splitbrain_core::text::sheet::{Sheet, sentence};
 use splitbrain_engine::observe::requests::Measurement;
 use splitbrain_nines::{Durability, Interval, Method, YEAR, ZoneLatency};
 use std::path::PathBuf;

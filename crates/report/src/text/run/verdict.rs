@@ -10,7 +10,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::evidence::Evidence;
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
-use splitbrain_core::spec::sheet::{Sheet, capitalised, sentence};
+use splitbrain_core::text::sheet::{Sheet, capitalised, sentence};
 use splitbrain_engine::observe::requests::{Outcome, Request, Requests};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Expect, Finished, Verdict, VerdictKind};

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Nanos, SortedSet, schema_of};
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::text::names::unknown;
 use std::collections::BTreeMap;
 
 /// The definition of a metric that works for every family.

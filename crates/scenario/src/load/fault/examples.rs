@@ -1,8 +1,8 @@
 //! The examples in the error of a fault. They are fixed, so none can be taken for a reading of the user's words.
 
 use super::verbs;
-use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::outline::Outline;
+use splitbrain_core::text::escape::QUOTE;
 
 /// Three examples for some verbs, each with its meaning after `#`. Capitals stand for the verb and for the protocol's
 /// names. The first row is for an unknown verb.

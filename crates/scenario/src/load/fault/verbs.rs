@@ -5,7 +5,7 @@ use crate::load::fault::words::{Mark, Words};
 use crate::text::document::Object;
 use serde_json::{Value, json};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::spec::names::slip_of;
+use splitbrain_core::text::names::slip_of;
 use splitbrain_engine::faults::declared::{KINDS, KindInfo};
 
 #[derive(Clone, Copy)]

@@ -12,10 +12,10 @@ use crate::text::reader::read;
 use crate::text::sections::section;
 use serde_json::{Value, json};
 use splitbrain_core::node::{NodeId, NodeRole, Span};
-use splitbrain_core::spec::escape::QUOTE;
-use splitbrain_core::spec::names::meant;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_core::spec::story::some_of;
+use splitbrain_core::text::escape::QUOTE;
+use splitbrain_core::text::names::meant;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::faults::declared::{Crash, Fault, Kind, Length, Party, Target, Unsynced};
 

@@ -1,6 +1,6 @@
 //! The faults that a user's design rules out.
 
-use splitbrain_core::node::actor::{Assumptions, Design};
+use splitbrain_core::design::{Assumptions, Design};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 
 /// Returns what a design allows of a fault of a plan, if anything.

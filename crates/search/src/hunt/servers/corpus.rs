@@ -8,7 +8,7 @@ use super::steps::Step;
 use crate::hunt::PlaceCount;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::SortedMap;
-use splitbrain_core::node::places::{CallKind, Place, PlaceId};
+use splitbrain_core::programs::places::{CallKind, Place, PlaceId};
 use std::sync::Arc;
 
 /// What a fault at a call can destroy.

@@ -8,9 +8,9 @@ use super::mutation::Mutation;
 use super::steps::Step;
 use crate::hunt::cause::Cause;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{FailpointAction, Milestone, Observed, Strike};
-use splitbrain_core::node::places::{CallKind, Place, PlaceId};
 use splitbrain_core::node::{Nanos, SortedMap};
+use splitbrain_core::programs::failpoints::{FailpointAction, Milestone, Observed, Strike};
+use splitbrain_core::programs::places::{CallKind, Place, PlaceId};
 use std::sync::Arc;
 
 #[derive(Default, Serialize, Deserialize)]

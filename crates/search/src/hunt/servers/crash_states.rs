@@ -9,9 +9,9 @@ use super::coverage::Calls;
 use super::faults::{Class, random_disk};
 use crate::hunt::strategy::{pick, rarity};
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{Observed, ObservedCall, Restart, Side};
-use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{SortedMap, Stream};
+use splitbrain_core::programs::failpoints::{Observed, ObservedCall, Restart, Side};
+use splitbrain_core::programs::places::{CallKind, PlaceId};
 use std::collections::BTreeMap;
 
 /// The first states of each place: that of a kill, and the `choice`s of a power failure that keep only data, only

@@ -8,10 +8,10 @@ use super::list::{List, MOST_URGENT, SPREAD_OF_URGENT};
 use super::steps::{Form, RESTART, Step};
 use super::watch::Watch;
 use crate::hunt::strategy::pick;
-use splitbrain_core::node::failpoints::FailpointAction::{Error, Pause, Stall};
-use splitbrain_core::node::failpoints::{Observed, ObservedCall};
-use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Nanos, SortedMap, Stream};
+use splitbrain_core::programs::failpoints::FailpointAction::{Error, Pause, Stall};
+use splitbrain_core::programs::failpoints::{Observed, ObservedCall};
+use splitbrain_core::programs::places::{CallKind, PlaceId};
 use std::collections::VecDeque;
 use std::ops::Range;
 

@@ -5,7 +5,7 @@
 use super::corpus::{Stake, Tries};
 use super::steps::Step;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::places::{CallKind, PlaceId};
+use splitbrain_core::programs::places::{CallKind, PlaceId};
 use std::collections::BTreeMap;
 
 /// A place that so many hunts in a row have not reached is probably gone.

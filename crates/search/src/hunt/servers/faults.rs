@@ -3,9 +3,9 @@
 use super::cluster::Cluster;
 use Position::{After, Before, BeforeNextSync, Later};
 use splitbrain_core::node::Stream;
-use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
-use splitbrain_core::node::failpoints::Side;
-use splitbrain_core::node::places::CallKind;
+use splitbrain_core::programs::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
+use splitbrain_core::programs::failpoints::Side;
+use splitbrain_core::programs::places::CallKind;
 use std::ops::Range;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

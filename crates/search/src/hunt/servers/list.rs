@@ -8,8 +8,8 @@ use super::corpus::{Corpus, Pair, PlaceState, Stake};
 use super::faults::{Class, PlaceFault, random_disk};
 use super::near::Focus;
 use super::steps::{Step, are_costly};
-use splitbrain_core::node::places::{CallKind, Place, PlaceId};
 use splitbrain_core::node::{Digest, Stream};
+use splitbrain_core::programs::places::{CallKind, Place, PlaceId};
 use std::sync::Arc;
 
 // What adds to the level of a pair, besides its class and its rank.

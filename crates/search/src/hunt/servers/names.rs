@@ -1,9 +1,9 @@
 //! Recognises generated names that happen to look like words, such as `log.be` next to `log.1f`. Each would seem to be
 //! a new and rare place, and take the branches of the real ones.
 
-use splitbrain_core::node::failpoints::Observed;
-use splitbrain_core::node::places::{Place, PlaceId, matches_pattern};
 use splitbrain_core::node::{SortedMap, SortedSet};
+use splitbrain_core::programs::failpoints::Observed;
+use splitbrain_core::programs::places::{Place, PlaceId, matches_pattern};
 use std::sync::Arc;
 
 /// The paths of one place in a run.
@@ -61,7 +61,7 @@ pub fn join_generated(Observed { calls, strikes, .. }: &mut Observed) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use splitbrain_core::node::places::form_of_path;
+    use splitbrain_core::programs::places::form_of_path;
 
     #[test]
     fn a_name_continues_a_series_only_if_its_generator_could_have_made_it() {

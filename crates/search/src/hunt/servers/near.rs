@@ -10,8 +10,8 @@ use super::faults::Class;
 use crate::hunt::Cause;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::failpoints::{CALLED_BY, Milestone, Observed};
-use splitbrain_core::node::places::{CallKind, Place, matches_pattern};
+use splitbrain_core::programs::failpoints::{CALLED_BY, Milestone, Observed};
+use splitbrain_core::programs::places::{CallKind, Place, matches_pattern};
 use splitbrain_engine::faults::declared::Failpoint;
 
 /// What survives an edit of a place.

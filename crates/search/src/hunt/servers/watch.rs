@@ -4,9 +4,9 @@ use super::cluster::Cluster;
 use super::corpus::Stake;
 use super::faults::Class;
 use super::{MILLISECOND, in_millis};
-use splitbrain_core::node::failpoints::{FailpointAction, Milestone, Observed, ObservedCall, Selector, Side};
-use splitbrain_core::node::places::{CallKind, Place, PlaceId};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_core::programs::failpoints::{FailpointAction, Milestone, Observed, ObservedCall, Selector, Side};
+use splitbrain_core::programs::places::{CallKind, Place, PlaceId};
 use splitbrain_engine::faults::declared::{Failpoint, Fault};
 
 /// The number of further writes that clients get acknowledged before a step relies on there being some.

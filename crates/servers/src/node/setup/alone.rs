@@ -5,11 +5,11 @@ use super::bench::Bench;
 use crate::config::Config;
 use crate::node::Server;
 use crate::node::shared::Shared;
-use splitbrain_core::node::failpoints::Restart;
-use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain_core::programs::failpoints::Restart;
+use splitbrain_core::programs::machines::NOT_READY;
+use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_core::spec::evidence::evidence;
-use splitbrain_core::spec::machines::NOT_READY;
 use splitbrain_host::disk::Image;
 use std::rc::Rc;
 

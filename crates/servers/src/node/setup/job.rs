@@ -2,8 +2,8 @@
 
 use crate::family::Fact;
 use crate::node::Server;
-use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos};
+use splitbrain_core::programs::external::LogKind;
 use splitbrain_host::disk::{self, Image, Record};
 use splitbrain_host::log::plain;
 use splitbrain_host::process::{Event, Process, ending};

@@ -1,7 +1,7 @@
 //! Finds the entries of the host that make the paths of a run lead to the same files.
 
 use super::{Entry, Kind, Status, check_size, is_of_kernel};
-use splitbrain_core::node::host::Access;
+use splitbrain_core::programs::host::Access;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::os::unix::fs::MetadataExt;

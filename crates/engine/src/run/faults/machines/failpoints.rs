@@ -5,8 +5,9 @@ use crate::faults::plan::{Action, NodeFault, Remains, Window};
 use crate::run::faults::machines::Halt;
 use crate::run::faults::{Injector, Machines, node_faults};
 use crate::run::{FaultEvent, PendingCrash, World};
-use splitbrain_core::node::failpoints::{Armed, FailpointAction, Strike};
-use splitbrain_core::node::{NodeId, external};
+use splitbrain_core::node::NodeId;
+use splitbrain_core::programs::external;
+use splitbrain_core::programs::failpoints::{Armed, FailpointAction, Strike};
 
 impl Machines {
     /// Returns how often failpoints have struck, even if their faults have not begun.

@@ -8,8 +8,8 @@ use serde::Serialize;
 use splitbrain_core::node::{ClientId, Family, Nanos, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
-use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
+use splitbrain_core::text::names::unknown;
 use std::fmt;
 
 /// A job that a client can request.

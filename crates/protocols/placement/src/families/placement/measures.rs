@@ -2,8 +2,8 @@
 
 use crate::families::placement::{OwnershipSnapshot, Placement, ownership_snapshots};
 use splitbrain_core::node::{NodeId, SortedMap};
-use splitbrain_core::percentile;
 use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
+use splitbrain_core::values::percentile;
 
 pub(super) const IMBALANCE: &str = "imbalance";
 pub(super) const MOVED: &str = "moved";

@@ -9,10 +9,10 @@ use crate::hunt::servers::steps::all_but;
 use crate::hunt::servers::watch::failpoint_at;
 use crate::hunt::servers::{MILLISECOND, in_millis, next_milli};
 use crate::hunt::strategy::pick;
-use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
-use splitbrain_core::node::failpoints::{Observed, ObservedCall, Side, Strike};
-use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Nanos, NodeId, Stream};
+use splitbrain_core::programs::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
+use splitbrain_core::programs::failpoints::{Observed, ObservedCall, Side, Strike};
+use splitbrain_core::programs::places::{CallKind, PlaceId};
 use splitbrain_engine::faults::declared::{self, Fault, Partition, Shape, Target};
 
 /// The number of later calls that still belong to what a place has begun.

@@ -8,7 +8,7 @@
 //! happened before it. The code for ranges and probabilities is our own, because that of `rand` has changed between
 //! minor versions.
 
-use crate::node::time::{Nanos, Span};
+use crate::values::time::{Nanos, Span};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
 
@@ -232,7 +232,7 @@ impl Chance {
 
     /// Parses `5%`. It moves the decimal point, so that the result is exactly that of `0.05`.
     fn of_percentage(text: &str) -> Option<Self> {
-        let (number, "", "%") = super::split_amount(text) else { return None };
+        let (number, "", "%") = crate::node::split_amount(text) else { return None };
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
         let whole: u64 = format!("0{whole}").parse().ok().filter(|_| number.ends_with(|c: char| c.is_ascii_digit()))?;
         Chance::from_decimal(&format!("{}.{:02}{fraction}", whole / 100, whole % 100)).ok()

@@ -2,9 +2,9 @@
 
 #![expect(missing_docs, reason = "the names of these fields say what they hold")]
 
-use super::host::{Access, Inputs};
-use super::inspection::Inspection;
-use super::{Context, Nanos, Node, NodeId};
+use crate::node::{Context, Nanos, Node, NodeId};
+use crate::programs::host::{Access, Inputs};
+use crate::programs::inspection::Inspection;
 use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
 use std::rc::Rc;

@@ -2,7 +2,7 @@
 
 #![expect(missing_docs, reason = "the names of these fields say what they hold")]
 
-use crate::spec::escape::QUOTE;
+use crate::text::escape::QUOTE;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -2,7 +2,7 @@
 
 #![expect(missing_docs, reason = "the names of these fields say what they hold")]
 
-use super::{Nanos, NodeId};
+use crate::node::{Nanos, NodeId};
 use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
 

@@ -5,8 +5,8 @@
 
 #![expect(missing_docs, reason = "the names of these fields say what they hold")]
 
-use super::places::{CallKind, Place, PlaceId, matches_pattern};
-use super::{Nanos, NodeId, SortedSet};
+use crate::node::{Nanos, NodeId, SortedSet};
+use crate::programs::places::{CallKind, Place, PlaceId, matches_pattern};
 use crate::spec::evidence::Evidence;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -159,7 +159,7 @@ impl Strike {
 pub struct Observed {
     pub calls: Vec<ObservedCall>,
     pub strikes: Vec<Strike>,
-    /// See [`Monitor::work`](super::monitor::Monitor::work).
+    /// See [`Monitor::work`](crate::programs::monitor::Monitor::work).
     pub work: u64,
     pub landmarks: Vec<Landmark>,
     pub disks: Option<Arc<dyn CrashStates>>,

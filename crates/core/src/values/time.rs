@@ -1,7 +1,7 @@
 //! Simulated time in whole nanoseconds, counted from the start of the run.
 
 use crate::node::{BadAmount, debug_is_display, scaled, serialised_as_text, split_amount};
-use crate::spec::names::any_case;
+use crate::text::names::any_case;
 use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 use serde::ser::{Serialize, Serializer};
 use std::fmt;

@@ -5,10 +5,10 @@
 
 #![expect(missing_docs, reason = "the names of these fields say what they hold")]
 
-use super::failpoints::SharedFailpoints;
-use super::monitor::Monitor;
-use super::order::Order;
-use super::{Nanos, NodeId, RequestId};
+use crate::node::order::Order;
+use crate::node::{Nanos, NodeId, RequestId};
+use crate::programs::failpoints::SharedFailpoints;
+use crate::programs::monitor::Monitor;
 use std::any::Any;
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! The form that all reports share: the verdict, one sentence, and labelled lines.
 
-use crate::spec::escape::{QUOTE, joined};
 use crate::spec::story::grouped;
+use crate::text::escape::{QUOTE, joined};
 use std::fmt::Display;
 
 /// A report. What does not change the answer is a detail, which only `--verbose` shows.
