@@ -145,7 +145,7 @@ fn the_order_of_faults_matters_only_within_an_instant() {
         let blocks = scenario.file.expect.blocks.is_some();
 
         // A time that the seed draws from a range is one of its own.
-        let timings = scenario.file.faults.iter().map(|fault| splitbrain::faults::Fault::from(fault.clone()).timing);
+        let timings = scenario.file.faults.iter().map(|fault| fault.clone().timing);
         let fixed = Vec::from_iter(timings.filter(|it| it.at.or(it.every).is_none_or(|time| time.min == time.max)));
         let may_meet = fixed.iter().enumerate().any(|(place, one)| {
             fixed[..place].iter().any(|other| one.at == other.at || one.every.is_some() || other.every.is_some())

@@ -82,7 +82,7 @@ fn play(step: usize, seeds: Range<u64>) -> Played {
         }
         for seed in seeds.clone() {
             let live = ready.run(seed, RunOptions::recording(true));
-            assert_same(&scenario.id, seed, &live, &replayed(&entries, &scenario, &*ready, &live));
+            assert_same(&scenario.id, seed, &live, &replayed(&entries, &scenario, &ready, &live));
             played.runs += 1;
             played.violated += u64::from(matches!(live.summary.ending, Ending::Violated(_)));
             played.unanswered += live.summary.clients.begun - live.summary.clients.done;

@@ -52,8 +52,8 @@ fn length(path: &Path) -> Result<usize, String> {
     let (scenario, ready) = load(&built_in(), path);
     let seed = (0..400).find(|seed| ready.run(*seed, RunOptions::default()).verdict.kind == VerdictKind::Pass).unwrap();
     let (length, has_bug) = match ONLY_WHEN_SHRUNK.contains(&scenario.id.as_str()) {
-        true => explain(&*shrunk(&scenario, &*ready, seed), 0),
-        false => explain(&*ready, seed),
+        true => explain(&shrunk(&scenario, &ready, seed), 0),
+        false => explain(&ready, seed),
     };
     if has_bug { Ok(length) } else { Err(scenario.id) }
 }
@@ -100,7 +100,7 @@ fn a_simplified_scenario_keeps_the_step_of_its_bug() {
 
         let failure = first_failure(&prepare, &scenario.file, 0).unwrap();
         let simple = shrink_settings(&prepare, failure, |_| {});
-        let (length, has_bug) = explain(&*prepare(&simple.file).unwrap(), simple.seed());
+        let (length, has_bug) = explain(&prepare(&simple.file).unwrap(), simple.seed());
         assert!(has_bug && length < 100, "{id}: {length} steps");
     }
 }

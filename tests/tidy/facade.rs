@@ -4,6 +4,7 @@ use crate::{root, source};
 use splitbrain::node::{Harness, Leaders};
 use splitbrain::prelude::*;
 use splitbrain::protocols::raft::Raft;
+use splitbrain::spec::evidence::{Evidence, evidence, phrase};
 use splitbrain::spec::replicated_log::{LogFact, ReplicatedLog};
 use std::collections::BTreeSet;
 
@@ -41,7 +42,6 @@ fn values() -> Vec<&'static str> {
         Raft: check_durable configuration features needs steady_bound average_bound heard_bound harness MEMBERS
             STATE_CONSTRAINTS liveness_bound;
         ReplicatedLog: INVARIANTS HISTORY_CHECKS MEASURES HAS_LEADERS leads FACT_ROLES narrator illustrator;
-        <ReplicatedLog as FamilySpec>::Generator: read_back;
         Feature: tested_by;
     };
     names.to_vec()
@@ -53,7 +53,10 @@ fn others(cx: &mut Cx<Idle>, request: RequestId, harness: Harness, fact: LogFact
     let holds = |_: &Nodes<Idle>| true;
     let cluster = Cluster::new(1).always("", holds).sometimes("", holds).eventually("", holds).constraint(|_| true);
     actor_entry("idle", cluster);
+    let _: [Evidence; 2] = [evidence!("kind", "{request}"), phrase!("{request}")];
     cx.answer(request, "");
+
+    let _ = <<ReplicatedLog as FamilySpec>::Generator as Generator<ReplicatedLog>>::read_back;
 
     use LogFact::*;
     match fact {

@@ -21,6 +21,11 @@ pub mod oracle {
     pub use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, Time, ensure};
 }
 
+/// What a failed check has seen, as data.
+pub mod evidence {
+    pub use splitbrain_core::spec::evidence::{Evidence, evidence, phrase};
+}
+
 /// The operations that clients began, and their results.
 pub mod history {
     pub use splitbrain_core::spec::history::{Event, History, Stage};

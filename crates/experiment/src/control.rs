@@ -56,7 +56,7 @@ pub fn controls(experiment: &Experiment, measured: &Measured, jobs: usize) -> Re
 pub(crate) type Sampler<'s> = dyn FnMut(&[&Point], bool) -> Result<Option<Samples>, Unmeasured> + 's;
 
 /// Returns the points that the controls need in any case: the last one of each of their series.
-pub(crate) fn first_points<'e>(experiment: &'e Experiment) -> Vec<(&'e Control, &'e Point)> {
+pub(crate) fn first_points(experiment: &Experiment) -> Vec<(&Control, &Point)> {
     let mut points = Vec::new();
     for control in &experiment.file.controls {
         for series in series_of(experiment, control) {

@@ -254,7 +254,7 @@ impl Profile {
             let shared = self.ready(point, self.seeds.first).map_err(Unmeasured::Failed)?;
             let run = |seed| match point.stress {
                 Stress::Crashes => Ok(self.run(&*self.ready(point, seed)?, seed)),
-                _ => Ok(self.run(&*shared, seed)),
+                _ => Ok(self.run(&shared, seed)),
             };
             let one = |seed| (!interrupt::is_set()).then(|| run(seed));
             let runs: Vec<_> = pool.install(|| self.seeds.all().into_par_iter().map(one).collect());
@@ -316,7 +316,7 @@ impl Profile {
             (file.run.after_faults.is_some_and(|time| time > Nanos::ZERO), "run.after_faults=0s".to_owned()),
             (!file.failures.is_empty(), "failures={}".to_owned()),
             (file.plan.is_some(), "plan=null".to_owned()),
-            (file.expect != checks.clone().into(), format!("expect={}", json!(checks))),
+            (file.expect != checks.clone(), format!("expect={}", json!(checks))),
         ];
         changes.into_iter().filter_map(|(is_needed, change)| is_needed.then_some(change)).collect()
     }

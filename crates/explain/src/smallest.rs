@@ -126,13 +126,13 @@ impl<'e> Failing<'e> {
         let (failure, ready, smallest) = match smallest_form(&load, start, by_steps, progress) {
             Form::Steps(Schedule { mut failure, all_needed }) => {
                 let ready = finish(&load, &mut failure);
-                let explained = Explained::by_all_steps(&*ready);
+                let explained = Explained::by_all_steps(&ready);
                 (failure, ready, Smallest::Schedule { explained, is_minimal: all_needed, is_excerpt })
             }
             Form::Scenario(mut failure) => {
                 let needed = if interrupt::is_set() { Vec::new() } else { parts(&load, &failure) };
                 let ready = finish(&load, &mut failure);
-                let explained = Explained::by_condensing(&*ready, &failure.reason);
+                let explained = Explained::by_condensing(&ready, &failure.reason);
                 (failure, ready, Smallest::Scenario { explained, needed })
             }
             Form::Timeline(mut failure) => {

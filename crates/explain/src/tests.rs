@@ -43,7 +43,7 @@ fn analyse(entry: &Entry, seed: u64) -> (Decisions, String) {
         reason: shrunk.original.reason.clone(),
         shrunk: shrunk.file().clone(),
         story: story(finished.recording.as_ref().unwrap()),
-        explanation: Explanation::of(&*ready, (seed, &finished), BUDGET, &mut |_| {}).unwrap(),
+        explanation: Explanation::of(&ready, (seed, &finished), BUDGET, &mut |_| {}).unwrap(),
     };
     (decisions, shrunk.original.evidence.to_string())
 }

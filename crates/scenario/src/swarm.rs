@@ -158,7 +158,7 @@ impl Swarm {
 
     /// Returns the scenario without changes, and with the faults of its plan.
     pub fn plain(&self) -> &Prepared {
-        &*self.plain
+        &self.plain
     }
 
     /// Prepares that scenario again with other overrides, unless they make it invalid.

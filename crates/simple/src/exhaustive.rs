@@ -183,7 +183,7 @@ fn replayed(subject: &Subject, violation: &Violation, cycle: Option<usize>) -> B
     });
     match ready {
         Ok(ready) => {
-            show(&Shown { ready: &*ready, finished: ready.run(0, RunOptions::recording(true)), cycle }, &mut failure)
+            show(&Shown { ready: &ready, finished: ready.run(0, RunOptions::recording(true)), cycle }, &mut failure)
         }
         Err(error) => {
             failure.steps.clone_from(&violation.schedule);

@@ -30,7 +30,7 @@ pub(crate) fn explain(subject: &Subject, ready: &Prepared, seed: u64, mut failur
         // With clients, a smaller run can stall for another reason.
         if described.check == failure.check {
             failure.evidence = described.evidence;
-            show(&Shown { ready: &*small, finished, cycle: None }, &mut failure);
+            show(&Shown { ready: &small, finished, cycle: None }, &mut failure);
             return failure;
         }
     }

@@ -73,7 +73,7 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
         Err(explain(subject, drawn, seed, failure))
     };
     if let Some(run) = &hunt.undecided {
-        return report(&*run.drawn, run.seed, hunt.undecided_after, Failure::because(FailureKind::Undecided, &run.why));
+        return report(&run.drawn, run.seed, hunt.undecided_after, Failure::because(FailureKind::Undecided, &run.why));
     }
     if let Some(found) = hunt.found.first() {
         let failure = match found.reason == Reason::nondeterminism() {
@@ -83,7 +83,7 @@ pub(crate) fn hunt(subject: &Subject) -> Result<Passed, Box<Failure>> {
                 &found.drawn.run(found.seed, RunOptions { repeat: Repeat::Always, ..RunOptions::default() }),
             ),
         };
-        return report(&*found.drawn, found.seed, found.after, failure);
+        return report(&found.drawn, found.seed, found.after, failure);
     }
 
     if chosen.is_none() {

@@ -86,7 +86,7 @@ fn of_schedule(Opened { scenario, ready, .. }: &Opened, as_json: bool) -> Result
     let nothing =
         || Failure::Bad(format!("{}: the schedule does not fail, so there is no cause to find", scenario.origin));
     let (reason, evidence) = Reason::of(&finished.summary, &scenario.file.expect).ok_or_else(nothing)?;
-    let explanation = Explanation::of(&**ready, (0, &finished), BUDGET, &mut |_| {}).ok_or_else(nothing)?;
+    let explanation = Explanation::of(ready, (0, &finished), BUDGET, &mut |_| {}).ok_or_else(nothing)?;
     let steps = explanation.lines(finished.recording.as_ref().expect("the run was recorded"));
 
     let conclusion = "a schedule leaves nothing to chance; these steps lead to its failure";

@@ -223,7 +223,7 @@ fn report(
     quiet: bool,
 ) -> Result<(), Failure> {
     let (entry, scenario, candidates) = (opened.entry, &opened.scenario, search.candidates);
-    let examine = |found: &Found| Examined::of(entry, &*found.drawn, found.seed, None);
+    let examine = |found: &Found| Examined::of(entry, &found.drawn, found.seed, None);
     let examined: Vec<Examined> = hunted.found.iter().map(examine).collect();
 
     let is_new = |found: &Found| !search.stop.known.iter().any(|known| known.accounts_for(&found.kind()));

@@ -40,7 +40,7 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
     // Only the end of a run shows its violation, if that is in the history.
     let whole = matches!(args.at, None | Some(Stop::Violation)).then(|| ready.run(seed, RunOptions::default()).summary);
     let (moment, guilty) = moment(args.at, whole.as_ref())?;
-    let nodes = nodes(args, &*ready, guilty)?;
+    let nodes = nodes(args, &ready, guilty)?;
 
     let inspection = Rc::new(Inspection {
         moment,

@@ -28,13 +28,13 @@ pub(crate) fn run(catalog: &Catalog, args: &PackArgs) -> Result<u8, Failure> {
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(crate::shared::signals::EXIT_CODE) };
     let ready = opened.drawn(seed).ready;
 
-    let finished = host::run(&*ready, seed);
+    let finished = host::run(&ready, seed);
     let mut inputs = finished.observations.inputs.clone();
     if inputs.record.is_none() {
         let why = "runs no program under the supervisor, so it needs no file of this host but a module of its own";
         return Err(Failure::Bad(format!("{origin} {why}")));
     }
-    let Some(mut file) = failures::of_finished(&*ready, seed, &finished)? else {
+    let Some(mut file) = failures::of_finished(&ready, seed, &finished)? else {
         let changes = changes(recorded.as_ref(), &inputs);
         return Err(Failure::Bad(format!(
             "{origin} does not fail here from seed {seed}, so there is nothing to pack{changes}"

@@ -296,7 +296,7 @@ fn replay_failure(
     known: &[FailureKind],
     searcher: Searcher,
 ) -> Replayed {
-    let mut finished = host::run(&*opened.ready, file.seed.0);
+    let mut finished = host::run(&opened.ready, file.seed.0);
     let place = match file.differs(&finished.recording.take().unwrap_or_default()) {
         // A later version can add facts for its checks to the trace. The digest leaves them out.
         Some(_) if finished.summary.digest == file.digest => "the run is the same, only its trace differs".to_owned(),
@@ -309,14 +309,14 @@ fn replay_failure(
     let around = Surroundings { entry: opened.entry, known };
     let recorded = Recorded { evidence: &file.evidence, place, kind: kind_of(file) };
     let mut replayed =
-        judge(searcher, &stored(file, &*opened.ready), around, &finished, seeds, Some(recorded)).in_words_of(opened);
+        judge(searcher, &stored(file, &opened.ready), around, &finished, seeds, Some(recorded)).in_words_of(opened);
     replayed.accepted.clone_from(&file.accepted);
     if replayed.state == "still fails" && file.fixed.is_some() {
         replayed.state = "fails again";
     }
 
     replayed.details.extend((file.engine != ENGINE).then(|| format!("; found by {}", file.engine)));
-    replayed.details.extend(host::restored(&*opened.ready).map(|restored| format!("; {restored}")));
+    replayed.details.extend(host::restored(&opened.ready).map(|restored| format!("; {restored}")));
     match file.host.as_ref().zip(host::record(&finished.observations.inputs, &file.scenario)) {
         Some((recorded, now)) => {
             replayed.compare(Differences::between(recorded, &now), finished.summary.digest == file.digest)

@@ -67,17 +67,17 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let is_whole = !interrupt::is_set();
     let verdict = keep_verdict(&scenario, seed, &finished, args.json);
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
-    crate::shared::scripts::warn_of_slips(&*ready, seed);
+    crate::shared::scripts::warn_of_slips(&ready, seed);
     if !args.json {
-        record_violation(&*ready, seed, &mut finished);
+        record_violation(&ready, seed, &mut finished);
     }
-    let continued = if is_whole { count_losses(&*ready, seed, &mut finished) } else { None };
-    let account = account_of(entry, &*ready, (seed, &finished), tells_story, args);
+    let continued = if is_whole { count_losses(&ready, seed, &mut finished) } else { None };
+    let account = account_of(entry, &ready, (seed, &finished), tells_story, args);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, RunOptions::default()));
     let compared = compared.filter(|_| !interrupt::is_set());
     if args.show.contains(&Shown::Places) {
-        show_places(&*ready, seed);
+        show_places(&ready, seed);
     }
     // The rest takes little time. But writing a file may block, so from here on an interrupt ends the program.
     drop((listening, verdict));
@@ -88,7 +88,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
     let code = compared.map_or(code, worse);
     if let Some(out) = args.out.as_ref().filter(|_| is_whole) {
-        let files = RunFiles::claim(out, &*ready, seed)?;
+        let files = RunFiles::claim(out, &ready, seed)?;
         files.write(&scenario, seed, &finished, &as_json(&scenario, seed, &finished, &account), continued)?;
         say_unless(quiet, &format!("written to {}", files.folder.display()));
     }
@@ -101,7 +101,7 @@ fn keep_verdict(scenario: &Scenario, seed: u64, finished: &Finished, as_json: bo
     let short = if as_json {
         format!("{:#}\n", serde_json::json!({ "scenario": scenario.id, "seed": seed.to_string(), "verdict": verdict }))
     } else {
-        let mut lines = vec![Sheet::line("verdict", &verdict.kind)];
+        let mut lines = vec![Sheet::line("verdict", verdict.kind)];
         lines.extend(verdict.reasons.iter().map(|reason| Sheet::line("", reason)));
         lines.push(Sheet::line("repeat", text::command("run", scenario, seed)));
         joined(lines)
@@ -169,7 +169,7 @@ fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Fa
     }
     let seeds = seeds(args, &opened.scenario.file);
     if let Some(out) = &args.out {
-        RunFiles::check(out, &*opened.ready, seeds)?;
+        RunFiles::check(out, &opened.ready, seeds)?;
     }
     Ok(seeds)
 }

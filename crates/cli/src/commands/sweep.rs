@@ -103,7 +103,7 @@ fn report_all(
         if let Some(junit) = junit {
             junit.add(swept, &report);
         }
-        crate::shared::scripts::warn_of_slips(&*swept.opened.ready, swept.seeds(args).first);
+        crate::shared::scripts::warn_of_slips(&swept.opened.ready, swept.seeds(args).first);
         worst = worse(worst, print_one((swept, all.len() > 1), args, &report, compared.as_ref())?);
         after(&swept.opened, &report, files, args, quiet)?;
         reports.push((swept.name(), report));

@@ -42,7 +42,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     doing(command("trace", &scenario, seed));
     let listening = listen();
     if matches!(args.format, TraceFormat::Pcap) {
-        return capture(&*ready, seed, (args, out), listening);
+        return capture(&ready, seed, (args, out), listening);
     }
     let places = args.why && ready.kind().has_places;
     let finished = ready.run(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
@@ -58,7 +58,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     if args.causes && !args.why && !matches!(finished.summary.ending, Ending::Violated(_)) {
         return Err(nothing("--causes"));
     }
-    let why = if args.why { explain(&*ready, seed, &finished, quiet) } else { None };
+    let why = if args.why { explain(&ready, seed, &finished, quiet) } else { None };
     if args.why && why.is_none() && !interrupt::is_set() {
         return Err(nothing("--why"));
     }
@@ -71,7 +71,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
             let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
             Shown {
                 lines: selection.among(recording, explanation.lines(recording)),
-                cycle: cycle.map(|lines| (about_cycle(&explanation), lines)),
+                cycle: cycle.map(|lines| (about_cycle(explanation), lines)),
                 suspects: &suspects,
             }
         }
@@ -83,7 +83,7 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     let text = match why.filter(|_| matches!(format, TraceFormat::Text) && !wants_lines) {
         // The steps of a server say little without its system calls.
         Some(_) if places => formatted(format, &shown.shortened(recording), run, &ready.harness())?,
-        Some(_) => in_words(&*ready, (seed, &finished), &shown),
+        Some(_) => in_words(&ready, (seed, &finished), &shown),
         None => formatted(format, &shown, run, &ready.harness())?,
     };
     put(out, text.as_bytes())?;

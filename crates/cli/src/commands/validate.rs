@@ -45,7 +45,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
                 for (_, why) in ready.harness().abilities.missing_programs {
                     warn_once(why);
                 }
-                print_data(&resolved(&*ready))
+                print_data(&resolved(&ready))
             })
         } else {
             open_without_start(catalog, &scenario).and_then(|opened| {

@@ -34,7 +34,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     doing(command("view", scenario, seed));
     let (finished, writer) = match args.diff {
         Some(_) => (first.ready.run(seed, RunOptions::recording(true)), RunWriter::default()),
-        None => run_and_pack(&*first.ready, seed),
+        None => run_and_pack(&first.ready, seed),
     };
     let recording = finished.recording.as_ref().expect("the run was recorded");
     let (run, failure) = for_page(&first, seed, &finished, writer)?;

@@ -92,5 +92,5 @@ fn reopened<T>(entry: &Entry, file: &FailureFile, search: impl FnOnce(Stored) ->
         warn_once(format!("the rate of {} is not measured: `replay` says why it does not open", file.name()));
         return None;
     };
-    search(stored(file, &*ready))
+    search(stored(file, &ready))
 }

@@ -107,9 +107,9 @@ fn of_group(opened: &Opened, group: &Group) -> Result<Option<FailureFile>, Failu
 /// Repeats the failure of a hunt and describes it. After an interrupt, the file has all but the fingerprints of the
 /// run.
 pub(crate) fn of_found(opened: &Opened, found: &Found) -> Result<Option<FailureFile>, Failure> {
-    let file = match of_run(&*found.drawn, found.seed)? {
+    let file = match of_run(&found.drawn, found.seed)? {
         None if interrupt::is_set() => {
-            Some(describe(&*found.drawn, found.seed, "", (&found.reason, &found.evidence), &Recording::default())?)
+            Some(describe(&found.drawn, found.seed, "", (&found.reason, &found.evidence), &Recording::default())?)
         }
         file => file,
     };

@@ -91,7 +91,7 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         let protocol = opened.entry.name;
         warn_once(format!("the plan `{plan}` breaks an assumption of `{protocol}`, so a failure need not be a bug"));
     }
-    if let Some(restored) = host::restored(&*opened.ready).filter(|_| catalog.progress.is_some()) {
+    if let Some(restored) = host::restored(&opened.ready).filter(|_| catalog.progress.is_some()) {
         say(&format!("note: {restored}"));
     }
     match (&opened.swarm, &opened.scenario.file.schedule) {

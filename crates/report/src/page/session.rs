@@ -74,7 +74,7 @@ impl Session {
             }
             PageRequest::Explain { branch } => {
                 let Recorded { ready, finished, .. } = branches.record(branch)?;
-                explanation(&**ready, self.seed, finished, Some(&self.entry))
+                explanation(ready, self.seed, finished, Some(&self.entry))
             }
             PageRequest::Intervene { branch, now, words } => {
                 fork(branches.intervene_in_words(branch, Nanos(now), &words)?)
@@ -97,9 +97,9 @@ impl Session {
         let Recorded { ready, finished, .. } = self.branches.record(id)?;
 
         let name = (id != Branches::TRUNK).then(|| format!("branch {id}"));
-        let mut about = heading(&**ready, self.seed, finished);
+        let mut about = heading(ready, self.seed, finished);
         about["changes"] = self.changes.iter().cloned().chain(name).collect();
-        let mut header = json!({ "run": about, "branches": list, "offer": offer(&self.entry, &**ready) });
+        let mut header = json!({ "run": about, "branches": list, "offer": offer(&self.entry, ready) });
 
         let whole = finished.recording.as_ref().expect("the run was recorded");
         if whole.lines.len() > self.events_max {

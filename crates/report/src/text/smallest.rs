@@ -29,7 +29,7 @@ struct Told {
 impl Told {
     fn of(shrunk: &Shrunk) -> Option<Self> {
         let Explained { seed, finished, explanation } = shrunk.explained()?;
-        let steps = Steps::of_failure(&*shrunk.ready, *seed, finished, explanation);
+        let steps = Steps::of_failure(&shrunk.ready, *seed, finished, explanation);
         let rows = steps.numbers(finished.recording.as_ref()?);
         let (answer, further_reasons) = failure(finished, &Vocabulary::of(&shrunk.ready.harness()), Some(&rows));
         Some(Told { answer, further_reasons, steps })

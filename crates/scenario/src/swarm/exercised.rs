@@ -225,7 +225,7 @@ impl Tracked {
             // A variant that is invalid without the feature depends on it.
             swarm.draw_without(seed, &further, self.feature.name).is_none_or(|without| {
                 let with = swarm.draw_with(seed, &further);
-                with.is_some_and(|with| is_on_anyway(&self.feature, &*with, &*without))
+                with.is_some_and(|with| is_on_anyway(&self.feature, &with, &without))
                     || without.run(seed, RunOptions::default()).summary.digest != digest
             })
         };

@@ -43,7 +43,7 @@ impl<'a> WhatIf<'a> {
         if words.trim_start().starts_with('{') {
             self.draws.push(serde_json::from_str(words).map_err(|why| why.to_string())?);
         } else {
-            match parse(words, None, &*so_far)?.intervention {
+            match parse(words, None, &so_far)?.intervention {
                 Intervention::Fault(fault) if matches!(fault.kind, Kind::Plant(_)) => {
                     self.plants.push((fault.timing.at.expect("the words have a time").min, words.to_owned()));
                     self.plant_in_order()?;
@@ -69,7 +69,7 @@ impl<'a> WhatIf<'a> {
         self.planted.clear();
         for (_, words) in self.plants.clone() {
             let so_far = self.load().map_err(reason)?;
-            let Intervention::Fault(fault) = parse(&words, None, &*so_far)?.intervention else { continue };
+            let Intervention::Fault(fault) = parse(&words, None, &so_far)?.intervention else { continue };
             self.planted.push(format!("faults+={}", json!(fault)));
         }
         Ok(())

@@ -151,7 +151,7 @@ impl Job {
             true => drawn.run(self.seed, RunOptions { repeat: Repeat::IfWorthwhile, ..RunOptions::default() }),
             false => drawn.run(self.seed, RunOptions::default()),
         };
-        self.record(&candidates[self.plan].plan, &*drawn, failure_of(&*drawn, &finished), finished.summary)
+        self.record(&candidates[self.plan].plan, &drawn, failure_of(&drawn, &finished), finished.summary)
     }
 
     /// Returns what a hunt keeps of the run.

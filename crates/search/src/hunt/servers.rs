@@ -319,7 +319,7 @@ impl Strategy for Servers<'_> {
 
 /// Returns the failures that end so many runs that others may stay hidden. A loss that needs its place or a file
 /// hides nothing, and its check must stay: most bugs show as losses.
-fn frequent_failures<'h>(hunt: &'h Hunt) -> impl Iterator<Item = &'h Found> {
+fn frequent_failures(hunt: &Hunt) -> impl Iterator<Item = &Found> {
     let least = (hunt.count / FREQUENT_ONE_IN).max(FREQUENT_MIN);
     let may_hide = |found: &&Found| {
         let is_anywhere = found.cause.as_ref().is_none_or(|cause| cause.site.is_none() && cause.files.is_empty());

@@ -100,7 +100,7 @@ pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<
         acted.dedup();
 
         let is_undecided = matches!(finished.summary.ending, Ending::Undecided(_));
-        if is_undecided || failure_of(&*walk.cluster, &finished).is_some() || spent >= steps {
+        if is_undecided || failure_of(&walk.cluster, &finished).is_some() || spent >= steps {
             break walk;
         }
         search.learn(&walk, &finished.observations.marks);
@@ -113,7 +113,7 @@ pub(super) fn search(job: &Job, steps: u64, candidates: &[Candidate]) -> Record<
     for (bug, has_acted) in &mut record.result.bugs {
         *has_acted |= acted.contains(bug);
     }
-    record.result.usage.extend(search.watched.iter().flat_map(|cluster| usage_of(&**cluster)));
+    record.result.usage.extend(search.watched.iter().flat_map(|cluster| usage_of(cluster)));
     record
 }
 
@@ -130,7 +130,7 @@ impl Search<'_> {
         };
         self.fresh += 1;
 
-        let length = pace_of(&*cluster) * pick(&LENGTHS, &mut self.draws);
+        let length = pace_of(&cluster) * pick(&LENGTHS, &mut self.draws);
         let walk = self.walk(cluster, seed, Vec::new(), (Nanos::ZERO, length));
         self.latest.insert(walk).clone()
     }
@@ -143,7 +143,7 @@ impl Search<'_> {
         place.visits += 1;
 
         let (Walk { cluster, seed, detour }, at) = (&*place.walk, place.at);
-        let (cluster, seed, pace) = (cluster.clone(), *seed, pace_of(&**cluster));
+        let (cluster, seed, pace) = (cluster.clone(), *seed, pace_of(cluster));
         let furthest_back = pace.0 / 10 * pick(&EARLIER, &mut self.draws);
         let back = self.draws.below(furthest_back + 1);
         let from = (at + Nanos(1)).saturating_sub(Nanos(back));

@@ -244,11 +244,11 @@ impl<'a> Attempts<'a> {
         // A run that passes goes on to its end, so it can cost far more than the failure.
         let summary = ready.run(before.seed(), RunOptions::default()).summary;
         let (cost, mut runs) = (summary.last_step(), 1);
-        let found = Failure::in_summary(file, before.seed(), &*ready, &summary).filter(is_same).or_else(|| {
+        let found = Failure::in_summary(file, before.seed(), &ready, &summary).filter(is_same).or_else(|| {
             let Budget { in_all, for_seeds, seeds_min } = self.budget;
             let seeds = seeds_within(before, for_seeds.max(seeds_min * cost).min(in_all), cost) / shares;
             let found =
-                (0..seeds).into_par_iter().find_map_first(|seed| Failure::of(file, seed, &*ready).filter(is_same));
+                (0..seeds).into_par_iter().find_map_first(|seed| Failure::of(file, seed, &ready).filter(is_same));
             runs += found.as_ref().map_or(seeds, |found| found.seed() + 1);
             found
         });
@@ -292,7 +292,7 @@ fn is_usual_without_bugs(load: &Load, failure: &Failure) -> bool {
     let correct = failure.file.without_bugs().and_then(|file| Some((load(&file)?, file)));
     let Some((ready, file)) = correct else { return false };
 
-    let fails = |seed| Failure::of(&file, seed, &*ready).is_some_and(|it| it.reason.check == failure.reason.check);
+    let fails = |seed| Failure::of(&file, seed, &ready).is_some_and(|it| it.reason.check == failure.reason.check);
     (0..CONTROL_SEEDS.min(OTHER_STEPS / failure.steps.max(1))).into_par_iter().any(fails)
 }
 

@@ -63,7 +63,7 @@ impl CoverageFile {
             claim(&path, Format::Coverage)?;
             say(&format!("warning: {}: {why}; the coverage starts afresh, and known failures stay", path.display()));
         }
-        let build = format!("{:032x}", Digest::of(&executables::hashes(&*opened.ready)));
+        let build = format!("{:032x}", Digest::of(&executables::hashes(&opened.ready)));
         let (is_unusable, earlier) = (content.is_err(), content.unwrap_or_default());
         let is_same_build = earlier.build == build;
         Ok(CoverageFile { path, header, earlier: earlier.for_build(build), is_unusable, is_same_build })

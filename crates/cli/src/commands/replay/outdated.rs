@@ -51,7 +51,7 @@ pub(super) fn search<'a>(
         None => Outdated { version: version.to_owned(), first_impossible: None },
     };
 
-    let mut recovery = Recovery::new(opened.entry, &*opened.ready)?;
+    let mut recovery = Recovery::new(opened.entry, &opened.ready)?;
     if let Some(check) = check {
         let origin = &opened.scenario.origin;
         searcher.run(origin, |say| recovery.search(check, seeds, &mut |done| say(count(done, "seed"))))?;
@@ -136,7 +136,7 @@ impl Searched<'_> {
     /// Returns a failure file with the run of today's protocol, if there is one.
     pub fn renewed(&mut self, stored: &FailureFile) -> Result<Option<FailureFile>, Failure> {
         let Some(NewFailure { ready, seed, .. }) = self.successor() else { return Ok(None) };
-        let Some(file) = failures::of_finished(&**ready, *seed, &host::run(&**ready, *seed))? else { return Ok(None) };
+        let Some(file) = failures::of_finished(ready, *seed, &host::run(ready, *seed))? else { return Ok(None) };
         self.replayed.details += "; the file now has that run";
         Ok(Some(FailureFile { id: stored.id.clone(), accepted: stored.accepted.clone(), ..file }))
     }

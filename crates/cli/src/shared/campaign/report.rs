@@ -90,7 +90,7 @@ impl Session<'_> {
         let commands = recorded.commands(&missing);
 
         let mut lines = vec![
-            Sheet::line("verdict", &VerdictKind::Undecided),
+            Sheet::line("verdict", VerdictKind::Undecided),
             Sheet::line(
                 "missing",
                 format!(

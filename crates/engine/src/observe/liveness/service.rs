@@ -69,7 +69,7 @@ impl LivenessMonitor {
             self.longest_wait = (waits, allowed);
         }
         if waits > allowed && self.found[PROGRESS].is_none() {
-            let client = ClientId::new(wait.client as u32);
+            let client = ClientId::new(wait.client);
             let (from, now) = (since.rounded(), moment.now.rounded());
             let env = self.circumstances(moment);
             let evidence = phrase!(

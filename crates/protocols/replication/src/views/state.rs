@@ -22,6 +22,7 @@ pub enum Timer {
 
 /// A node: a view server, or a server with a copy of the store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::large_enum_variant, reason = "a cluster has few nodes, and a box would cost every step")]
 pub enum ViewNode<L> {
     /// It takes part in the view service.
     ViewServer(ViewServer),

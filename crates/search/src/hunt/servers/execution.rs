@@ -50,7 +50,7 @@ pub struct Trial {
 
 impl Trial {
     pub fn failure(&self) -> Option<Failure> {
-        failure_of(&*self.drawn, &self.finished)
+        failure_of(&self.drawn, &self.finished)
     }
 
     /// Estimates its cost without a clock: a CPU second is roughly 100,000 of these units.
@@ -90,7 +90,7 @@ impl Servers<'_> {
         let is_aging = job.order.as_ref().is_some_and(|order| order.goals.contains(&Goal::Age));
         let mut coverage = if is_aging { Coverage::default() } else { self.coverage_of(&trial, cluster) };
         let (job, summary) = (trial.job.clone(), trial.finished.summary.clone());
-        let mut record = job.record(self.plan(job.plan), &*trial.drawn, None, summary);
+        let mut record = job.record(self.plan(job.plan), &trial.drawn, None, summary);
 
         let confirmed = self.confirm(&trial, &mut coverage);
         if let Some(failed) = confirmed.or(Some(trial).filter(|trial| trial.failure().is_some())) {
@@ -144,7 +144,7 @@ impl Servers<'_> {
         let drawn = self.draw(&Job { mutation: Some(mutation.clone()), ..job.clone() });
 
         let striker = Rc::new(RefCell::new(Striker::new(cluster.clone(), has_other_faults, source, seed)));
-        let finished = self.run_once(job.seed, &*drawn, RunOptions { nemesis: Some(striker.clone()), ..self.warm() });
+        let finished = self.run_once(job.seed, &drawn, RunOptions { nemesis: Some(striker.clone()), ..self.warm() });
         let state = &striker.borrow().state;
 
         let planned = state.end.filter(|_| !has_other_faults && cluster.fixed_length.is_none());
@@ -164,7 +164,7 @@ impl Servers<'_> {
     /// Runs a job that declares all its faults.
     pub(super) fn repeat(&self, job: Job, disturbances: Vec<Disturbance>, options: RunOptions) -> Trial {
         let drawn = self.draw(&job);
-        let mut finished = self.run_once(job.seed, &*drawn, options);
+        let mut finished = self.run_once(job.seed, &drawn, options);
         // A failpoint of the hunt may miss. Those of the user must strike in the runs without any.
         if !disturbances.is_empty() {
             finished.summary.sometimes.forget_needs();
