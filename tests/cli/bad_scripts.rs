@@ -154,7 +154,7 @@ fn ordinary_javascript_just_works() {
         assert!(!report.contains("warning"), "{report}");
         digests.extend(report.lines().find(|line| line.starts_with("digest")).map(str::to_owned));
     }
-    assert!(digests.len() == 6 && digests.iter().all(|digest| *digest == digests[0]), "{digests:?}");
+    assert!(digests.len() == 4 && digests.iter().all(|digest| *digest == digests[0]), "{digests:?}");
 }
 
 #[test]

@@ -32,8 +32,8 @@ macro_rules! items {
 /// Returns the names in the text of the manual that are items with a value.
 fn values() -> Vec<&'static str> {
     let names = items! {
-        Cluster<Idle>: sweep hunt explore try_sweep try_hunt try_explore seeds plan loss duplication latency duration set
-            time_limit requests max_crashes max_losses symmetry at_most_once max_states no_crashes no_faults
+        Cluster<Idle>: sweep hunt explore try_sweep try_hunt try_explore seeds plan loss duplication latency duration
+            set time_limit requests max_crashes max_losses symmetry at_most_once max_states no_crashes no_faults
             base_timeout relies_on_timing key_value_clients role own_requests clients_at;
         Cx<Idle>: save saved now rng choose nodes_of refuse;
         Nodes<Idle>: saved;

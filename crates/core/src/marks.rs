@@ -50,6 +50,7 @@ macro_rules! planted {
 
 impl<N: Node> Context<'_, N> {
     /// Turns the preceding [`Context::write`] into a lazy one.
+    #[doc(hidden)]
     pub fn skip_sync(&mut self) {
         let Some(Effect::Write { barrier, .. }) = self.env.effects.last_mut() else {
             panic!("no write precedes the mark")
@@ -58,6 +59,7 @@ impl<N: Node> Context<'_, N> {
     }
 
     /// Takes back the preceding [`Context::set_timer`].
+    #[doc(hidden)]
     pub fn skip_timer(&mut self) {
         assert!(matches!(self.env.effects.pop(), Some(Effect::SetTimer { .. })), "no timer precedes the mark");
     }
