@@ -84,6 +84,31 @@ fn a_hunt_keeps_its_plans_and_a_limit_from_the_command_line() {
 }
 
 #[test]
+fn the_shrunk_failure_of_a_limit_expects_that_limit() {
+    let limits = json!({
+        "blocks": { "while": "nap" },
+        "at-most": ["Elected x0"],
+        "leader-within": "1ms",
+        "unavailable-at-most": "1ms",
+        "settles-within": "1ms",
+        "done-at-least": 100000,
+    });
+    for (key, limit) in limits.as_object().unwrap() {
+        let place = folder("shrunk-limit");
+        let pause = json!({ "pause": { "name": "nap", "at": "400ms", "target": "n3", "for": "300ms" } });
+        let scenario = json!({
+            "protocol": "raft", "nodes": 3, "faults": [pause], "run": { "for": "1s" }, "expect": { key: limit },
+        });
+        std::fs::write(place.join("s.json"), scenario.to_string()).unwrap();
+
+        let shrunk = run(&place, "shrink s.json --out small.json");
+        assert!(shrunk.out.contains(key), "{key}: {}{}", shrunk.out, shrunk.err);
+        let again = run(&place, "run small.json");
+        assert!(again.code == 0 && again.out.contains(key), "{key}: {}{}", again.out, again.err);
+    }
+}
+
+#[test]
 fn a_folder_runs_each_scenario_or_names_it() {
     let place = folder("mixed-folder");
     let calm = r#"{ "protocol": "raft", "nodes": 3 }"#;

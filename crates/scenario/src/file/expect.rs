@@ -167,6 +167,7 @@ impl Expect {
     /// a protocol slow violates no invariant.
     pub fn bounds(&self) -> Vec<&'static str> {
         let given = [
+            ("blocks", self.blocks.is_some()),
             ("at-most", !self.at_most.is_empty()),
             ("leader-within", self.leader_within.is_some()),
             ("unavailable-at-most", self.unavailable_at_most.is_some()),
@@ -255,10 +256,13 @@ impl Expect {
 
     /// Returns the keys of the expectations about time. They make no sense with a schedule, in which no time passes.
     pub fn about_time(&self) -> Vec<&'static str> {
-        let given = [("stalls", self.stalls.is_some()), ("blocks", self.blocks.is_some())];
-        let keys = given.iter().filter(|(_, given)| *given).map(|(key, _)| *key);
+        let mut keys = self.bounds();
         // `at-most` only counts facts.
-        keys.chain(self.bounds().into_iter().filter(|key| *key != "at-most")).collect()
+        keys.retain(|key| *key != "at-most");
+        if self.stalls.is_some() {
+            keys.insert(0, "stalls");
+        }
+        keys
     }
 }
 
