@@ -239,9 +239,8 @@ fn add_labels(path: &Path, labels: &mut BTreeSet<String>) {
     let source = path.extension().filter(|it| *it == "rs").map(|_| std::fs::read_to_string(path).unwrap());
     let parts: Vec<&str> = source.iter().flat_map(|source| source.split('"')).collect();
     for pair in parts.windows(2) {
-        let is_padded_later =
-            ["section(&mut lines, ", "section(&mut service, ", "section(", "== 0 { ", "sheet.add(", "sheet.detail("];
-        let padded = is_padded_later.iter().any(|call| pair[0].ends_with(call)).then_some(pair[1]);
+        let is_padded_later = ["Sheet::line(", "Sheet::item(", "section(", "== 0 {", "sheet.add(", "sheet.detail("];
+        let padded = is_padded_later.iter().any(|call| pair[0].trim_end().ends_with(call)).then_some(pair[1]);
         let is_word = |word: &&str| word.len() > 2 && word.chars().all(|it| it.is_ascii_lowercase() || it == ' ');
         labels.extend(padded.filter(is_word).or(label(pair[1])).map(str::to_owned));
     }

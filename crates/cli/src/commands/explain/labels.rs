@@ -38,7 +38,6 @@ const LABELS: &[(&str, &str)] = &[
     ("drawn", "the features and the workload that were drawn for this seed"),
     ("driver", "the state of the program that sends the requests to a server"),
     ("effective", "a fault has changed something, such as a crash of a node that was up"),
-    ("encoding", "how the bytes of the file were read"),
     ("ended", "whether the search was complete, or which limit stopped it"),
     ("excepted", "a check that a hunt has turned off, because its failures could hide others"),
     ("exercised", "how many handlers and fields of a script a search has used"),
