@@ -4,6 +4,7 @@
 
 mod args;
 mod bundle;
+pub mod checker;
 mod commands;
 mod dispatch;
 mod shared;

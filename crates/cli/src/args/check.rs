@@ -1,10 +1,11 @@
 //! The arguments of `check`.
 
+use crate::checker::{CheckOptions, Consistency, DataType, NamedField, Order, format_named};
 use clap::{Args, ValueEnum};
 use splitbrain_consistency::format::{Format, edn};
 use splitbrain_consistency::history::Value;
+use splitbrain_consistency::transactions::Assume;
 use splitbrain_engine::units::Size;
-use splitbrain_report::history::checker::{CheckOptions, Consistency, DataType, NamedField, Order, format_named};
 use std::path::PathBuf;
 
 #[derive(Clone, Debug, Args)]
@@ -93,25 +94,24 @@ pub(crate) enum OrderBy {
 
 impl CheckArgs {
     pub fn options(&self) -> CheckOptions {
-        let mut options = CheckOptions::default();
-        options.format = self.format;
-        options.fields = self.field.clone();
-        options.ignored_fields = self.ignore_field.clone();
-        options.order = self.order.map(|order| if order == OrderBy::Time { Order::Time } else { Order::Lines });
+        CheckOptions {
+            format: self.format,
+            fields: self.field.clone(),
+            ignored_fields: self.ignore_field.clone(),
+            order: self.order.map(|order| if order == OrderBy::Time { Order::Time } else { Order::Lines }),
 
-        options.model = self.model;
-        options.consistency = self.consistency;
-        options.initial = self.initial.clone();
-        options.unknown_initial = self.unknown_initial;
-        options.negative_balances = self.negative_balances;
-        options.assume.sequential_keys = self.sequential_keys;
-        options.assume.linearizable_keys = self.linearizable_keys;
-        options.writes_follow_reads = self.wfr_keys;
+            model: self.model,
+            consistency: self.consistency,
+            initial: self.initial.clone(),
+            unknown_initial: self.unknown_initial,
+            negative_balances: self.negative_balances,
+            assume: Assume { sequential_keys: self.sequential_keys, linearizable_keys: self.linearizable_keys },
+            writes_follow_reads: self.wfr_keys,
 
-        options.memory = self.memory.map(|size| size.0);
-        options.steps = self.steps;
-        options.keeps_events = self.html.is_some() || self.convert.is_some();
-        options.draws_graph = self.dot.is_some();
-        options
+            memory: self.memory.map(|size| size.0),
+            steps: self.steps,
+            keeps_events: self.html.is_some() || self.convert.is_some(),
+            draws_graph: self.dot.is_some(),
+        }
     }
 }

@@ -1,13 +1,13 @@
 //! `check`: checks recorded histories against a consistency model.
 
 use crate::args::{CheckArgs, Converted};
+use crate::checker::{HistoryFile, histories};
 use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
 use crate::shared::signals::{EXIT_CODE, unless_interrupted};
 use crate::shared::write::{Destination, Format, claim, protect, write_files};
 use serde_json::json;
 use splitbrain_core::text::escape::joined;
-use splitbrain_report::history::checker::{HistoryFile, histories};
 use splitbrain_report::history::consistency;
 use splitbrain_report::history::linearizability::Checked;
 use splitbrain_scenario::VerdictKind;

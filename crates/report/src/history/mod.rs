@@ -1,6 +1,5 @@
-//! Checks recorded histories, and reports the verdicts.
+//! Reports the verdicts on recorded histories.
 
-pub mod checker;
 pub mod consistency;
 pub mod linearizability;
 pub mod transactions;

@@ -3,7 +3,6 @@
 use super::guesses::{self, Unwritten};
 use super::load::{Content, Loaded, in_file};
 use super::{CheckOptions, CheckedFile, Consistency, DataType, fields, hints};
-use crate::history::linearizability::{Checked, linearizable};
 use serde_json::json;
 use splitbrain_consistency::format::{Format, only_lists};
 use splitbrain_consistency::history::{BadLine, History, Value};
@@ -15,6 +14,7 @@ use splitbrain_consistency::workloads::{Options, Workload, finals};
 use splitbrain_consistency::{answers, weak};
 use splitbrain_families::atomic_commit::recorded::RecordedTransactions;
 use splitbrain_families::store::recorded::regular_history;
+use splitbrain_report::history::linearizability::{Checked, linearizable};
 use splitbrain_scenario::VerdictKind;
 use std::collections::BTreeSet;
 
@@ -111,7 +111,7 @@ impl Check<'_> {
         if checked.kind == VerdictKind::Violated || compared.findings.is_empty() {
             return Ok(checked);
         }
-        Ok(crate::history::linearizability::findings(history, "final reads", &compared))
+        Ok(splitbrain_report::history::linearizability::findings(history, "final reads", &compared))
     }
 
     fn operations(&mut self, history: &mut History) -> Result<Checked, String> {
@@ -138,7 +138,7 @@ impl Check<'_> {
                 let why =
                     format!("the {} workload has only its own check: omit --consistency and --initial", answers.family);
                 self.require(options.consistency.is_none() && options.initial.is_none(), &why)?;
-                crate::history::consistency::answers(&answers)
+                splitbrain_report::history::consistency::answers(&answers)
             }
         };
 
@@ -200,7 +200,11 @@ impl Check<'_> {
             negative_balances: self.options.negative_balances,
             linearizable,
         };
-        Ok(crate::history::linearizability::workload(history, workload, &self.at(workload.check(history, options))?))
+        Ok(splitbrain_report::history::linearizability::workload(
+            history,
+            workload,
+            &self.at(workload.check(history, options))?,
+        ))
     }
 
     fn objects(&self, history: &mut History, model: Model) -> Result<Checked, String> {
@@ -228,16 +232,18 @@ impl Check<'_> {
             Consistency::Transactions(asked) => {
                 return Err(format!("{asked} is a model of transactions, but --model is {}", model.word()));
             }
-            Consistency::Regular => crate::history::consistency::regular(self.at(regular_history(history))?),
+            Consistency::Regular => {
+                splitbrain_report::history::consistency::regular(self.at(regular_history(history))?)
+            }
             Consistency::Weak(model) => {
                 let verdict = weak::registers(history).map(|all| weak::check(model, &all, &budget));
-                crate::history::consistency::one(model, verdict.unwrap_or_else(weak::Verdict::Undecided))
+                splitbrain_report::history::consistency::one(model, verdict.unwrap_or_else(weak::Verdict::Undecided))
             }
             Consistency::All => {
                 let known = known_linearizable(history, self.at(judge_history(history, model, limits))?.1.verdict);
                 let registers = weak::registers(history);
                 let registers = registers.as_ref().map_err(String::as_str);
-                crate::history::consistency::all(&weak::survey(registers, known.as_slice(), &budget))
+                splitbrain_report::history::consistency::all(&weak::survey(registers, known.as_slice(), &budget))
             }
         };
         history.exchange_with_nil(&initial);
@@ -261,7 +267,7 @@ impl Check<'_> {
                 return Ok(checked);
             }
         }
-        Ok(crate::history::consistency::strict_serializable(recorded.count() as u64, recorded.check()))
+        Ok(splitbrain_report::history::consistency::strict_serializable(recorded.count() as u64, recorded.check()))
     }
 
     fn builder(&self, history: &History) -> Result<Builder, String> {
@@ -279,7 +285,7 @@ impl Check<'_> {
         builder.initial = options.initial.as_ref().or(usual).map(Value::to_string);
         let history = builder.finish();
 
-        let all = crate::history::transactions::applicable(&history);
+        let all = splitbrain_report::history::transactions::applicable(&history);
         let asked = match (self.consistency, self.model) {
             (None, Some(DataType::Transactions(Some(model)))) | (Some(Consistency::Transactions(model)), _) => {
                 Some(model)
@@ -297,11 +303,13 @@ impl Check<'_> {
             Budget { steps: options.steps.unwrap_or(default.steps), bytes: self.bytes.unwrap_or(default.bytes) };
         let judged = judge_models(&history, options.assume, &others.chain(asked).collect::<Vec<_>>(), budget);
         if options.draws_graph {
-            self.graph = Some(crate::history::transactions::dot(&history, &judged, asked));
+            self.graph = Some(splitbrain_report::history::transactions::dot(&history, &judged, asked));
         }
 
-        let mut checked =
-            unless_vacuous(crate::history::transactions::checked(&history, &judged, asked), history.observes());
+        let mut checked = unless_vacuous(
+            splitbrain_report::history::transactions::checked(&history, &judged, asked),
+            history.observes(),
+        );
         let is_violated = checked.kind == VerdictKind::Violated;
         let is_default = self.consistency.is_none() && self.model != Some(DataType::Transactions(asked));
         let may_lack_initial = is_violated && options.initial.is_none() && !options.unknown_initial;

@@ -1,9 +1,9 @@
 //! Explains a value in a register that no write can have put there. It often comes from how a test records its history.
 
 use super::guesses::{self, Unwritten};
-use crate::history::linearizability::Checked;
 use splitbrain_consistency::history::{History, Operation, Value};
 use splitbrain_core::compact::Lookup;
+use splitbrain_report::history::linearizability::Checked;
 
 /// Adds hints about the first such value. `initial` is the value with which registers begin.
 pub(super) fn of_registers(checked: &mut Checked, history: &History, initial: Option<&Value>) {

@@ -2,13 +2,13 @@
 
 use super::load::{Content, Loaded, Source};
 use super::{CheckOptions, DataType, fields, select};
-use crate::history::linearizability::Checked;
-use crate::page;
-use crate::text::table::count;
 use serde_json::json;
 use splitbrain_consistency::format::converted;
 use splitbrain_consistency::history::History;
 use splitbrain_core::text::sheet::Sheet;
+use splitbrain_report::history::linearizability::Checked;
+use splitbrain_report::page;
+use splitbrain_report::text::table::count;
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 

@@ -1,11 +1,11 @@
 //! Says what `check` has assumed where a history leaves a choice, and how to choose otherwise.
 
 use super::DataType;
-use crate::history::linearizability::Checked;
 use serde_json::json;
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
 use splitbrain_core::text::sheet::Sheet;
+use splitbrain_report::history::linearizability::Checked;
 
 /// The maximum length of a value in a hint, in bytes.
 const VALUE_MAX: usize = 40;

@@ -1,12 +1,12 @@
 //! Reads the history for `check` from a file or from standard input.
 
 use super::{CheckOptions, DataType, Order, fields};
-use crate::text::table::count;
 use flate2::read::MultiGzDecoder;
 use splitbrain_consistency::format::streamed::{Objects, Transactions, calls_and_bytes};
 use splitbrain_consistency::format::{Format, Notes, Reader};
 use splitbrain_consistency::history::{BadLine, Event, History};
 use splitbrain_consistency::transactions::Builder;
+use splitbrain_report::text::table::count;
 use splitbrain_results::failed;
 use std::fs::File;
 use std::io::{self, Read};

@@ -97,7 +97,7 @@ impl Judged<'_> {
         let Some(opposite) = opposite(self.verdict) else { return Ok(()) };
 
         for (plain, field) in &self.loaded.notes.layout.unknown {
-            let name = crate::text::run::quoted(plain);
+            let name = splitbrain_report::text::run::quoted(plain);
             let refusal = |doubt: &str, options: &str| {
                 let choice = format!("If so, use `{options}`. If not, use `--ignore-field {name}`");
                 Err(format!("{}: the verdict may depend on whether `{plain}` {doubt}. {choice}", self.loaded.name))
