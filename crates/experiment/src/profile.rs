@@ -16,7 +16,6 @@ use crate::load::too_large;
 use crate::pooled;
 use crate::unmeasured::Unmeasured;
 use crate::workers::workers;
-use rayon::prelude::*;
 use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::{Sample, Unit};
@@ -27,6 +26,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::per_second::PerSecond;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
+use splitbrain_results::parallel;
 use splitbrain_scenario::{
     Prepared, RunOptions, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact,
 };
@@ -257,7 +257,8 @@ impl Profile {
                 _ => Ok(self.run(&shared, seed)),
             };
             let one = |seed| (!interrupt::is_set()).then(|| run(seed));
-            let runs: Vec<_> = pool.install(|| self.seeds.all().into_par_iter().map(one).collect());
+            let seeds = Vec::from_iter(self.seeds.all());
+            let runs = pool.install(|| parallel::map(seeds.len(), |place| one(seeds[place])));
             // An interrupt may have ended a run early.
             if interrupt::is_set() {
                 return Err(Unmeasured::Interrupted(place, count));

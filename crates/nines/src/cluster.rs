@@ -13,6 +13,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::per_second::PerSecond;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
+use splitbrain_results::parallel;
 use splitbrain_scenario::failures::{Part, PartKind};
 use splitbrain_scenario::{
     Problem, RunConfig, RunOptions, Scenario, ScenarioError, ScenarioFile, Seed, forbidden_fact,
@@ -275,7 +276,6 @@ pub fn in_parallel<T: Send>(
     numbers: std::ops::Range<usize>,
     work: &(dyn Fn(usize) -> Result<T, Stop> + Sync),
 ) -> Result<Vec<T>, Stop> {
-    use rayon::prelude::*;
     let unless_interrupted = |number| if interrupt::is_set() { Err(Stop::Interrupted) } else { work(number) };
-    numbers.into_par_iter().map(unless_interrupted).collect::<Vec<_>>().into_iter().collect()
+    parallel::map(numbers.len(), |place| unless_interrupted(numbers.start + place)).into_iter().collect()
 }

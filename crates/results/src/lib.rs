@@ -17,6 +17,7 @@ pub mod jobs;
 mod journal;
 mod line;
 mod lines;
+pub mod parallel;
 mod shard;
 pub mod shell;
 mod survey;

@@ -7,10 +7,10 @@
 //! only rises, and it rises where the failure became likely and stayed so.
 
 use crate::shrink::{Failure, Load, Reason};
-use rayon::prelude::*;
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::parallel;
 use splitbrain_scenario::RunOptions;
 
 /// A step, and how many of the futures after it fail.
@@ -45,9 +45,9 @@ pub fn branch(
     let mut tried: Vec<(usize, Branching)> = Vec::new();
     let mut attempt = |place: usize, tried: &mut Vec<(usize, Branching)>| {
         let (step, time) = steps[place];
-        let fails = |seed: &u64| still_fails(load, failure, Redraw { from: time + Nanos(1), seed: *seed });
-        let wanted = (0..futures).into_par_iter().take_any_while(|_| !interrupt::is_set());
-        let failing = wanted.filter(fails).count() as u64;
+        let fails = |seed: usize| still_fails(load, failure, Redraw { from: time + Nanos(1), seed: seed as u64 });
+        let results = parallel::map_until(futures as usize, fails, |_| interrupt::is_set());
+        let failing = results.into_iter().filter(|fails| *fails).count() as u64;
         if interrupt::is_set() {
             return false;
         }

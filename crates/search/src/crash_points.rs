@@ -6,7 +6,6 @@
 //! and messages.
 
 use crate::shrink::{Load, Reason};
-use rayon::prelude::*;
 use serde_json::{Value, json};
 use splitbrain_core::node::{BugCount, Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::evidence::Evidence;
@@ -14,6 +13,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_engine::run::schedule::timer_name;
+use splitbrain_results::parallel;
 use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 
 /// A kind of step: what begins it, and what the node does.
@@ -120,6 +120,6 @@ pub fn crash_at_each(load: &Load, file: &ScenarioFile, seed: u64, points: &[Cras
         let undecided = matches!(summary.ending, Ending::Undecided(_));
         Some(Crashed { failure: Reason::of(&summary, &file.expect), undecided, bugs: summary.bugs })
     };
-    let results: Vec<Option<Crashed>> = points.par_iter().map(run).collect();
+    let results = parallel::map(points.len(), |place| run(&points[place]));
     results.into_iter().map_while(|crashed| crashed).take_while(|_| !interrupt::is_set()).collect()
 }

@@ -16,11 +16,11 @@ pub use rate::{Hypothesis, Rate};
 use crate::hunt::{FailureKind, Nearby, PlaceCount, StoredPlace};
 use crate::shrink::Reason;
 use migration::StoredControl;
-use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::parallel;
 use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 use std::ops::Range;
 
@@ -258,9 +258,11 @@ impl Stored<'_> {
         let each = if self.ready.kind().is_cheap_to_repeat { CHEAP_SEEDS_AT_ONCE } else { 1 };
         let size = each * rayon::current_num_threads() as u64;
         let batch = move |first: u64| {
-            let seeds = (first..all.end.min(first.saturating_add(size))).map(|step| self.seed.wrapping_add(step + 1));
-            let run = |seed: &u64| self.judge(*seed, &self.ready.run(*seed, RunOptions::default()).summary);
-            Vec::from_iter(seeds).par_iter().map(run).collect::<Vec<_>>()
+            let run = |place: usize| {
+                let seed = self.seed.wrapping_add(first + place as u64 + 1);
+                self.judge(seed, &self.ready.run(seed, RunOptions::default()).summary)
+            };
+            parallel::map(size.min(all.end - first) as usize, run)
         };
         // An interrupt may have cut the runs short.
         (all.start..all.end).step_by(size as usize).flat_map(batch).take_while(|_| !interrupt::is_set())

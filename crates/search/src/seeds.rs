@@ -1,8 +1,7 @@
 //! The loop over seeds. Sweeps, `run`, `lint` and the tests of actors all take their runs from it.
 
-use rayon::prelude::*;
 use splitbrain_engine::run::interrupt;
-use std::sync::atomic::{AtomicU64, Ordering};
+use splitbrain_results::parallel;
 
 /// Returns the result of each seed, in the order of the seeds, so the number of threads changes nothing.
 ///
@@ -44,23 +43,14 @@ pub fn until_failure<T: Send, E: Send>(
     seeds: impl Iterator<Item = u64>,
     run: impl Fn(u64) -> Result<T, E> + Sync,
 ) -> impl Iterator<Item = (u64, Result<T, E>)> {
-    // No seed begins after a lower one has failed, because it could be as slow as a run that never ends.
-    let lowest_failure = AtomicU64::new(u64::MAX);
-    let run_unless_later = move |seed: &u64| {
-        if *seed > lowest_failure.load(Ordering::Relaxed) {
-            return None;
-        }
-        let result = run(*seed);
-        if result.is_err() {
-            lowest_failure.fetch_min(*seed, Ordering::Relaxed);
-        }
-        Some(result)
-    };
-
+    let mut has_failed = false;
     results(seeds, CHUNK, move |chunk| {
-        let results: Vec<Option<Result<T, E>>> = chunk.par_iter().map(&run_unless_later).collect();
-        let failure = results.iter().position(|result| matches!(result, Some(Err(_))));
-        results.into_iter().take(failure.map_or(CHUNK, |place| place + 1)).map_while(|result| result).collect()
+        if has_failed {
+            return Vec::new();
+        }
+        let results = parallel::map_until(chunk.len(), |place| run(chunk[place]), Result::is_err);
+        has_failed = results.last().is_some_and(Result::is_err);
+        results
     })
 }
 

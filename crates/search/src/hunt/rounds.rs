@@ -4,13 +4,10 @@
 use super::job::{Job, RunResult, kind_of};
 use super::strategy::{Overlap, Strategy};
 use super::{FailureKind, Hunt};
-use rayon::prelude::*;
 use splitbrain_core::node::{Purpose, Stream};
 use splitbrain_engine::run::interrupt;
-use splitbrain_results::{Journal, Record};
+use splitbrain_results::{Journal, Record, parallel};
 use splitbrain_scenario::SeedRange;
-use std::sync::OnceLock;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// When a hunt ends before its last seed.
 #[derive(Clone, Copy)]
@@ -145,27 +142,19 @@ impl<'a> Rounds<'a> {
 
         // Seeds after the first failure need not run. They do not count, so the result is always the same.
         let last = recorded.iter().position(|record| record.as_ref().is_some_and(|record| stop.follows(record)));
-        let last = AtomicUsize::new(last.unwrap_or(usize::MAX));
-        let next = AtomicUsize::new(0);
-        let results: Vec<OnceLock<Record<RunResult>>> = jobs.iter().map(|_| OnceLock::new()).collect();
-
-        (0..jobs.len()).into_par_iter().with_max_len(1).for_each(|_| {
-            // The jobs begin in their order, so that little is wasted when the hunt ends.
-            let index = next.fetch_add(1, Relaxed);
+        let run = |index: usize| {
             let number = hunt.count + index as u64;
-            if recorded[index].is_some() || index > last.load(Relaxed) || stop.precedes(number) {
-                return;
+            if recorded[index].is_some() || stop.precedes(number) {
+                return None;
             }
-
             let record = strategy.run(&jobs[index], number, hunt);
-            if stop.follows(&record) {
-                last.fetch_min(index, Relaxed);
-            }
             // An interrupt may have cut the run short.
-            if !interrupt::is_set() {
-                assert!(results[index].set(record).is_ok(), "each job runs once");
-            }
-        });
-        results.into_iter().map(OnceLock::into_inner).collect()
+            if interrupt::is_set() { None } else { Some(record) }
+        };
+
+        let ends_hunt = |record: &Option<Record<RunResult>>| record.as_ref().is_some_and(|record| stop.follows(record));
+        let mut results = parallel::map_until(last.unwrap_or(jobs.len()), run, ends_hunt);
+        results.resize_with(jobs.len(), || None);
+        results
     }
 }

@@ -6,7 +6,6 @@ use super::rounds::{Rounds, Stop};
 use super::servers::{Aim, Servers};
 use super::strategy::Strategy;
 use super::{Candidate, Covered, Found, Hunt};
-use rayon::prelude::*;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Shard};
 use splitbrain_scenario::{Seed, SeedRange};
@@ -74,7 +73,8 @@ impl Search<'_> {
         let is_known = |found: &Found| self.stop.known.iter().any(|known| known.accounts_for(&found.kind()));
         if is_whole && self.aim.is_none() && hunt.found.iter().all(is_known) && !interrupt::is_set() {
             let swarms = swarms(self.candidates);
-            hunt.exercised.comparisons(&swarms).into_par_iter().with_max_len(1).for_each(|compare| compare());
+            let comparisons = hunt.exercised.comparisons(&swarms);
+            rayon::scope_fifo(|scope| comparisons.into_iter().for_each(|compare| scope.spawn_fifo(|_| compare())));
             // Every run of a script uses its `start`, but the shards of earlier releases do not say so.
             if let Some(plain) = swarms.first().filter(|_| !hunt.usage.is_empty()).map(|swarm| swarm.plain())
                 && let Some(watcher) = plain.harness().watcher()

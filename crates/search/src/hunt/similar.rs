@@ -6,10 +6,10 @@
 use super::plans::quiet_pause;
 use super::{Candidate, Found};
 use crate::shrink::{Reason, SHORT};
-use rayon::prelude::*;
 use serde_json::Value;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::parallel;
 use splitbrain_scenario::exercised::quiet_clients;
 use splitbrain_scenario::{Prepared, RunOptions, ScenarioFile};
 
@@ -127,8 +127,8 @@ impl Search<'_> {
                 break;
             }
 
-            let runs: Vec<Run> =
-                (first..first + ROUND).into_par_iter().filter_map(|turn| self.try_turn(turn, events)).collect();
+            let runs = parallel::map(ROUND as usize, |place| self.try_turn(first + place as u64, events));
+            let runs: Vec<Run> = runs.into_iter().flatten().collect();
             spent += ROUND * SET_UP + runs.iter().map(|run| run.summary.last_step()).sum::<u64>();
             gives_bugs_a_chance |= runs.iter().any(Run::gives_bugs_a_chance);
 

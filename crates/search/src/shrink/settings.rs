@@ -2,7 +2,6 @@
 
 use crate::shrink::Reason;
 use crate::shrink::changes::{CHANGES, CHANGES_BEFORE_SCHEDULES, Change, fewer_faults, variants};
-use rayon::prelude::*;
 use splitbrain_core::design::Assumptions;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::evidence::Evidence;
@@ -10,6 +9,7 @@ use splitbrain_engine::config::Order;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::{BEYOND_BUDGET, Summary};
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::parallel;
 use splitbrain_scenario::{NodeKind, Prepared, RunOptions, ScenarioFile, Seed};
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -247,8 +247,8 @@ impl<'a> Attempts<'a> {
         let found = Failure::in_summary(file, before.seed(), &ready, &summary).filter(is_same).or_else(|| {
             let Budget { in_all, for_seeds, seeds_min } = self.budget;
             let seeds = seeds_within(before, for_seeds.max(seeds_min * cost).min(in_all), cost) / shares;
-            let found =
-                (0..seeds).into_par_iter().find_map_first(|seed| Failure::of(file, seed, &ready).filter(is_same));
+            let fails = |seed: usize| Failure::of(file, seed as u64, &ready).filter(is_same);
+            let found = parallel::find_map_first(seeds as usize, fails);
             runs += found.as_ref().map_or(seeds, |found| found.seed() + 1);
             found
         });
@@ -293,7 +293,8 @@ fn is_usual_without_bugs(load: &Load, failure: &Failure) -> bool {
     let Some((ready, file)) = correct else { return false };
 
     let fails = |seed| Failure::of(&file, seed, &ready).is_some_and(|it| it.reason.check == failure.reason.check);
-    (0..CONTROL_SEEDS.min(OTHER_STEPS / failure.steps.max(1))).into_par_iter().any(fails)
+    let seeds = CONTROL_SEEDS.min(OTHER_STEPS / failure.steps.max(1));
+    parallel::first_where(seeds as usize, &|seed| fails(seed as u64)).is_some()
 }
 
 /// Runs a changed scenario from several seeds. Returns their number, and that of those that fail for the same reason.
@@ -310,11 +311,12 @@ pub(super) fn same_failures(
 
     *budget = budget.saturating_sub(cost);
     *budget = budget.checked_sub(seeds * cost)?;
-    let fails = |seed: &u64| {
-        let found = Failure::of(file, *seed, ready.as_ref());
+    let fails = |seed: usize| {
+        let found = Failure::of(file, seed as u64, ready.as_ref());
         found.is_some_and(|found| found.reason == before.reason)
     };
-    Some((seeds, (0..seeds).into_par_iter().filter(fails).count() as u64))
+    let failing = parallel::map(seeds as usize, fails).into_iter().filter(|fails| *fails).count();
+    Some((seeds, failing as u64))
 }
 
 /// Returns how many seeds are tried for a changed scenario whose runs take so many steps.
@@ -328,11 +330,10 @@ fn seeds_within(failure: &Failure, budget: u64, steps: u64) -> u64 {
 pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let Some(ready) = load(&failure.file) else { return vec![failure] };
     let run = |seed| Failure::of(&failure.file, seed, ready.as_ref());
-    let others = (0..seeds_within(&failure, OTHER_STEPS, failure.steps))
-        .into_par_iter()
-        .filter(|seed| *seed != failure.seed())
-        .filter_map(run);
-    let mut found: Vec<Failure> = others.filter(|found| found.reason == failure.reason).collect();
+    let seeds =
+        Vec::from_iter((0..seeds_within(&failure, OTHER_STEPS, failure.steps)).filter(|seed| *seed != failure.seed()));
+    let others = parallel::map(seeds.len(), |place| run(seeds[place]).filter(|found| found.reason == failure.reason));
+    let mut found: Vec<Failure> = others.into_iter().flatten().collect();
     let most = failure.kind().shrinking_alternatives;
     found.push(failure);
     found.sort_by_key(|found| (found.steps, found.seed()));

@@ -4,10 +4,10 @@
 //! such as a timer or a crash. A root goes together with all its consequences, so the first attempts choose among few
 //! roots instead of many steps.
 
-use rayon::prelude::*;
 use splitbrain_core::node::RequestId;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::parallel;
 use splitbrain_scenario::Replay;
 use std::ops::Range;
 
@@ -136,7 +136,7 @@ impl<'s> Shrinker<'s> {
             return None;
         }
         let Shrinker { replay, fails, kept, .. } = &*self;
-        let found = (0..count).into_par_iter().find_map_first(|index| {
+        let found = parallel::find_map_first(count, |index| {
             let played = replay.play(&selection(kept, index), false);
             (fails(&played.summary) && !replay.fails_without_bugs(&played.steps)).then_some((index, played.steps))
         });

@@ -4,12 +4,12 @@
 //! therefore shrinks less.
 
 use crate::shrink::settings::{Failure, Load, first_failure};
-use rayon::prelude::*;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_engine::config::NetworkConfig;
 use splitbrain_engine::faults::declared::{Fault, Kind, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::parallel;
 use splitbrain_scenario::{RunOptions, ScenarioFile, Seed};
 use std::ops::Range;
 
@@ -81,13 +81,14 @@ impl Shrinker<'_> {
     /// Continues with the first of these scenarios that fails for the same reason from its seed, and returns its place.
     fn attempt(&mut self, files: Vec<ScenarioFile>) -> Option<usize> {
         let (load, best) = (self.load, &self.best);
-        let fails = |(place, file): (usize, &ScenarioFile)| {
+        let fails = |place: usize| {
+            let file = &files[place];
             let is_new = *file != best.file && !interrupt::is_set();
             let found = is_new.then(|| first_failure(load, file, file.seed.map_or(0, |Seed(seed)| seed)))??;
             (found.reason == best.reason).then_some((place, found))
         };
         let allowed = files.len().min(RUNS_MAX - self.runs);
-        let found = files[..allowed].par_iter().enumerate().find_map_first(fails);
+        let found = parallel::find_map_first(allowed, fails);
         self.runs += found.as_ref().map_or(allowed, |(place, _)| place + 1);
 
         let (place, found) = found?;

@@ -6,11 +6,11 @@ use crate::shared::control::Searcher;
 use crate::shared::open::{Opened, chosen_seed, playable};
 use crate::shared::output::Failure;
 use crate::shared::stored_run::Doubt;
-use rayon::prelude::*;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_report::text::table::count;
+use splitbrain_results::parallel;
 use splitbrain_scenario::{Finished, RunOptions, ScenarioFile, VerdictKind};
 use splitbrain_search::replay::{Hypothesis, Stored, Surroundings};
 use splitbrain_search::shrink::Reason;
@@ -50,7 +50,7 @@ pub(super) fn replay_scenario(
         let details = format!("{}; seed {seed} shows it", other.details);
         Some(Replayed { details, runs: step + 2, digest: first.digest.clone(), ..other })
     };
-    let failing = searcher.pool.install(|| (0..others).into_par_iter().find_map_first(news));
+    let failing = searcher.pool.install(|| parallel::find_map_first(others as usize, |step| news(step as u64)));
     Ok(failing.unwrap_or_else(|| match others {
         0 => first,
         _ if interrupt::is_set() => Replayed { details: INTERRUPTED.to_owned(), ..Replayed::of_run(&finished, None) },
