@@ -52,6 +52,7 @@ pub use run::simulation::{Run, Simulation};
 pub use swarm::exercised;
 pub use text::document::json_of;
 pub use text::problem::{Problem, ProblemKind, ScenarioError};
+pub use text::reader::reader;
 pub use text::sections::lies_in;
 pub use text::source::{LINK_MARK, files_read, read_text};
 pub use text::strict::Strict;

@@ -17,6 +17,11 @@ pub(crate) fn read<T: DeserializeOwned>(value: &Value) -> Result<T, ReadError> {
     T::deserialize(Reader { value, is_for_program: false })
 }
 
+/// Returns the reader of scenarios. A type that contains faults compiles no second reader for them if it uses this one.
+pub fn reader(value: &Value) -> impl Deserializer<'_> {
+    Reader { value, is_for_program: false }
+}
+
 /// It is boxed, so that the results in serde's code stay small.
 #[derive(Debug)]
 pub(crate) struct ReadError(pub Box<Problem>);

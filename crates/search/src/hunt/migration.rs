@@ -13,7 +13,7 @@ macro_rules! converted {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 let mut stored = Value::deserialize(deserializer)?;
                 $($convert(&mut stored);)*
-                <$name>::deserialize(stored).map_err(Error::custom)
+                <$name>::deserialize(splitbrain_scenario::reader(&stored)).map_err(Error::custom)
             }
         }
 
