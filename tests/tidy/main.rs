@@ -177,7 +177,9 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
                 let written = file.ends_with("random.rs") && line.contains("parse::<f64>");
                 // A page gets the times of a finished run as the numbers of JavaScript.
                 let is_for_page = file.ends_with("transcript/packed.rs") && *name == "f64";
-                assert!(!line.contains(name) || written || is_for_page, "{file}:{number}: {name}: {why}");
+                // `Lookup` has a fixed hash function, and shows no order.
+                let is_lookup = file.ends_with("compact/lookup.rs") && *name == "HashMap";
+                assert!(!line.contains(name) || written || is_for_page || is_lookup, "{file}:{number}: {name}: {why}");
             }
         }
     }

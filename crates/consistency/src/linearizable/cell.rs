@@ -105,6 +105,7 @@ impl Cell {
             let class = *classes.entry(&equal[0]).or_insert(fresh);
             traits.resize(traits.len() + equal.len(), Traits { class, ..traits_of(&equal[0], &behind, &mut lists) });
         }
+        drop(classes);
         Cell { lists, codes, traits }
     }
 }

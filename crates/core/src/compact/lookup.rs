@@ -1,9 +1,10 @@
 //! A hash table that does not show its order, so the order can decide nothing.
 
 use crate::node::Digest;
-use indexmap::IndexMap;
+use hashbrown::{HashMap, hash_map};
 use rustc_hash::FxBuildHasher;
 use std::borrow::Borrow;
+use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::Index;
@@ -13,15 +14,15 @@ use std::ops::Index;
 /// Maps with the same entries are equal and have the same hash, so an oracle can contain one. A message, a record or a
 /// fact must not, because its hash is part of the digest.
 #[derive(Clone)]
-pub struct Lookup<K, V>(IndexMap<K, V, FxBuildHasher>);
+pub struct Lookup<K, V>(HashMap<K, V, FxBuildHasher>);
 
 /// A key that may have a value.
-pub struct Entry<'m, K, V>(indexmap::map::Entry<'m, K, V>);
+pub struct Entry<'m, K, V>(hash_map::Entry<'m, K, V, FxBuildHasher>);
 
 impl<K, V> Lookup<K, V> {
     /// Creates an empty map.
     pub fn new() -> Self {
-        Lookup(IndexMap::default())
+        Lookup(HashMap::default())
     }
 
     /// Returns the number of keys.
@@ -52,10 +53,17 @@ impl<K, V> Lookup<K, V> {
     where
         K: Ord,
     {
-        let mut entries: Vec<(&K, &V)> = self.0.iter().filter(|(key, value)| wanted(key, value)).collect();
-        entries.sort_by_key(|(key, _)| *key);
-        entries
+        let entries: Vec<(&K, &V)> = self.0.iter().filter(|(key, value)| wanted(key, value)).collect();
+        let order = order(entries.len(), &|one, other| entries[one].0.cmp(entries[other].0));
+        order.into_iter().map(|place| entries[place]).collect()
     }
+}
+
+/// Sorts the indexes of a list. Through the trait object, all types of keys share one copy of the sort.
+fn order(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+    let mut order = Vec::from_iter(0..length);
+    order.sort_unstable_by(|one, other| compare(*one, *other));
+    order
 }
 
 impl<K: Eq + Hash, V> Lookup<K, V> {
@@ -87,7 +95,7 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
 
     /// Removes a key, and returns its value.
     pub fn remove(&mut self, key: &K) -> Option<V> {
-        self.0.swap_remove(key)
+        self.0.remove(key)
     }
 
     /// Keeps the entries for which `keep` is true.
@@ -101,7 +109,7 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
     }
 }
 
-impl<'m, K, V> Entry<'m, K, V> {
+impl<'m, K: Hash, V> Entry<'m, K, V> {
     pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'m mut V {
         self.0.or_insert_with(value)
     }
@@ -139,15 +147,16 @@ impl<K: Hash, V: Hash> Hash for Lookup<K, V> {
     }
 }
 
-impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for Lookup<K, V> {
+impl<K, V> fmt::Debug for Lookup<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
+        // The entries would show their order.
+        f.debug_struct("Lookup").field("len", &self.len()).finish_non_exhaustive()
     }
 }
 
 impl<K: Eq + Hash, V> FromIterator<(K, V)> for Lookup<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
-        Lookup(IndexMap::from_iter(entries))
+        Lookup(HashMap::from_iter(entries))
     }
 }
 
