@@ -1,7 +1,7 @@
 //! The command-line tool, with the protocols that are part of splitbrain.
 
-#[global_allocator]
-static ALLOCATOR: splitbrain_allocator::Limited = splitbrain_allocator::Limited;
+// A program that links this crate gets its allocator.
+use splitbrain_allocator as _;
 
 fn main() -> std::process::ExitCode {
     splitbrain::main(&[])

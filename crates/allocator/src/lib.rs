@@ -14,8 +14,12 @@ use std::io::Write;
 /// The exit code of the verdict `undecided`.
 const UNDECIDED: i32 = 4;
 
+// The code that calls the allocator is compiled next to this line, and the crate of the program is not optimised.
+#[global_allocator]
+static ALLOCATOR: Limited = Limited;
+
 /// An allocator that keeps the limits on memory.
-pub struct Limited;
+struct Limited;
 
 // SAFETY: Each method passes its arguments on to `Inner` and returns the result, so it has the same contract. Counting
 // neither allocates nor panics.
