@@ -106,7 +106,7 @@ fn falling(history: &History) -> Option<Option<String>> {
         moments.push((operation.call, false, place));
         moments.extend(operation.ret.map(|ret| (ret, true, place)));
     }
-    moments.sort();
+    moments.sort_unstable();
     for (_, is_return, place) in moments {
         let operation = &history.operations[place];
         let counts = counters.entry(operation.key.as_ref()?).or_default();

@@ -149,7 +149,7 @@ impl Causes {
                 states.iter_mut().for_each(|state| pool.draw(*count, process, draws, state));
             }
         }
-        states.iter_mut().for_each(|state| state.sort());
+        states.iter_mut().for_each(|state| state.sort_unstable());
 
         let odds = |part: &usize| process.rates[*part].failure / process.rates[*part].repair;
         let weight = |state: &State| if is_small { state.iter().map(odds).product() } else { 1.0 };

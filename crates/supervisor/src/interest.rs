@@ -17,7 +17,7 @@ impl Interest {
     /// Returns the entries in the description of a descriptor.
     pub fn all(epoll: u64, description: &str) -> Vec<Interest> {
         let mut all = Vec::from_iter(description.lines().filter_map(|line| Interest::parse(epoll, line)));
-        all.sort();
+        all.sort_unstable();
         all
     }
 

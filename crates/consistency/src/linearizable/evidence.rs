@@ -30,7 +30,7 @@ pub fn blame(part: &Part) -> (Evidence, u64) {
     let prefix = |end: u32| part.loosened(|_, p| (p.span.call <= end, p.span.ret.is_some_and(|ret| ret <= end)));
     let mut returns: Vec<(u32, u32)> =
         part.operations.iter().filter_map(|placed| Some((placed.span.ret?, placed.operation))).collect();
-    returns.sort();
+    returns.sort_unstable();
     // The prefix up to `returns[bad]` is illegal. Those before `good` are legal, or undecided if `shortest` is false.
     let (mut good, mut bad, mut shortest) = (0, returns.len() - 1, true);
     while good < bad {

@@ -142,7 +142,7 @@ fn in_turns(
         size = open.iter().flat_map(|(_, _, searches)| searches).map(Search::size).sum();
         turn *= GROWTH;
     }
-    given_up.sort();
+    given_up.sort_unstable();
     let verdict = match given_up.is_empty() {
         true => Verdict::Holds,
         false => Verdict::Undecided(given_up.into_iter().map(|(_, key)| key).collect()),

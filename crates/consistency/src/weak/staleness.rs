@@ -253,7 +253,7 @@ fn by_return(history: &Registers) -> Vec<Vec<(u64, usize)>> {
         writes[op.key as usize].extend(op.ret.map(|ret| (ret.place, number)));
     }
     for own in &mut writes {
-        own.sort();
+        own.sort_unstable();
     }
     writes
 }

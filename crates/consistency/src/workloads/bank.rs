@@ -41,7 +41,7 @@ pub(super) fn check(all: &Operations, options: Options, report: &mut Report) -> 
     let example = totals.remove(&right).filter(|_| options.initial.is_none()).map(|reads| reads[0]);
     let wrong = totals.iter().flat_map(|(total, reads)| reads.iter().map(move |read| (*read, total)));
     let mut wrong: Vec<(usize, &i128)> = wrong.collect();
-    wrong.sort();
+    wrong.sort_unstable();
     for (read, total) in wrong {
         let sentence = || format!("the balances add up to {total} instead of {right}");
         report.note("wrong-total", &[example.unwrap_or(read), read], sentence);

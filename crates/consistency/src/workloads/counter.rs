@@ -92,7 +92,7 @@ fn check_sum(all: &Operations, (index, read): (usize, &Operation), excess: i128,
     for delta in all.iter().map(|(_, add)| *add).filter(is_optional).filter_map(|add| delta(add).ok()) {
         let step = delta.abs();
         sums.extend(sums.clone().into_iter().map(|(low, high)| (low + step, high + step)));
-        sums.sort();
+        sums.sort_unstable();
         sums.dedup_by(|next, range| {
             let touches = next.0 <= range.1 + 1;
             if touches {

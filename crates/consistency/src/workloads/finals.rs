@@ -79,7 +79,7 @@ pub fn check(history: &History) -> Report {
     let state = |index: usize| match history.operations[index].result()?.clone() {
         Value::List(elements) if elements.is_empty() => Some(Value::Nil),
         Value::List(mut elements) if is_set => {
-            elements.sort();
+            elements.sort_unstable();
             Some(Value::List(elements))
         }
         other => Some(other),

@@ -38,7 +38,7 @@ impl Report {
             return;
         }
         let mut operations = operations.to_vec();
-        operations.sort();
+        operations.sort_unstable();
         operations.dedup();
         self.findings.push(Finding { anomaly, sentence: sentence(), operations, more: 0 });
     }
@@ -83,6 +83,6 @@ pub(super) fn moments(operations: &Operations) -> impl Iterator<Item = (usize, b
         moments.push((operation.call, place, false));
         moments.extend(operation.ret.map(|ret| (ret, place, true)));
     }
-    moments.sort();
+    moments.sort_unstable();
     moments.into_iter().map(|(_, place, is_return)| (place, is_return))
 }

@@ -148,7 +148,7 @@ impl Workload {
                 Workload::Watch => watch::check(operations, &mut report)?,
             }
         }
-        report.visible_after.sort();
+        report.visible_after.sort_unstable();
         Ok(report)
     }
 

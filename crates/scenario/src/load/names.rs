@@ -68,7 +68,7 @@ pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED).chain(stricter);
     left_out.extend(only_if_named.filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
     left_out.extend(expect.except.iter().filter(|_| known.has_own_checks).cloned());
-    left_out.sort();
+    left_out.sort_unstable();
     left_out.dedup();
     left_out
 }

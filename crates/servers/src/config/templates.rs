@@ -73,7 +73,7 @@ fn entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let counts = |name: String| !name.starts_with("helper_") && !name.starts_with('.') && !name.ends_with('~');
     let mut paths: Vec<PathBuf> =
         entries.flatten().map(|entry| entry.path()).filter(|path| counts(name(path))).collect();
-    paths.sort();
+    paths.sort_unstable();
     Ok(paths)
 }
 

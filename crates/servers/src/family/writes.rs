@@ -189,7 +189,7 @@ fn loss<'a>(calls: &[&'a Call], read: &'a Call) -> Option<Loss<'a>> {
 /// One of them may be the write in question, so two are enough.
 fn last_removers(calls: &[&Call]) -> Vec<(Nanos, RequestId)> {
     let mut removers: Vec<_> = calls.iter().filter_map(|call| Some((call.removes_until()?, call.id))).collect();
-    removers.sort();
+    removers.sort_unstable();
     removers.split_off(removers.len().saturating_sub(2))
 }
 

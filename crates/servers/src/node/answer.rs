@@ -115,7 +115,7 @@ impl Question {
             Call::Read(_) | Call::Drain(_) => {
                 // The order means nothing, and another one is no sign of progress.
                 let mut elements = list(value()?)?;
-                elements.sort();
+                elements.sort_unstable();
                 json!(elements)
             }
             Call::Dequeue(_) => json!(single(value()?)?),

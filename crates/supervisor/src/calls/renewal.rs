@@ -16,7 +16,7 @@ fn interests_in(thread: Pid, descriptor: u64) -> Vec<Interest> {
         all.extend(Interest::all(epoll, &std::fs::read_to_string(entry.path()).unwrap_or_default()));
     }
     all.retain(|interest| interest.target == descriptor);
-    all.sort();
+    all.sort_unstable();
     all
 }
 

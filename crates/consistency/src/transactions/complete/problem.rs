@@ -65,7 +65,7 @@ impl Problem {
         for (one, id) in history.transactions.iter().zip(0..) {
             if index.committed[id as usize] || (one.ending == Ending::Unknown && may_be_read(id)) {
                 let mut writes: Vec<_> = index.writes_by(id).iter().map(|write| (write.key, write.place)).collect();
-                writes.sort();
+                writes.sort_unstable();
                 writes.dedup_by_key(|(key, _)| *key);
                 numbers[id as usize] = transactions.len() as u32;
                 let (process, begin, end, unrepeatable) =

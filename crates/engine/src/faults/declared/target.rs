@@ -74,7 +74,7 @@ impl Target {
         // A target is `Copy`, so each different list is stored once, until the program ends.
         static LISTS: Mutex<BTreeSet<&'static [NodeId]>> = Mutex::new(BTreeSet::new());
 
-        nodes.sort();
+        nodes.sort_unstable();
         if let Some(pair) = nodes.windows(2).find(|pair| pair[0] == pair[1]) {
             return Err(format!("{} is listed twice", pair[0]));
         }

@@ -26,8 +26,8 @@ pub(super) fn group_and_rest(nodes: u32, size: usize, stream: &mut Stream) -> Ve
     let mut all: Vec<NodeId> = NodeId::all(nodes).collect();
     draw_front(&mut all, size, stream);
     let mut rest = all.split_off(size);
-    all.sort();
-    rest.sort();
+    all.sort_unstable();
+    rest.sort_unstable();
     vec![all, rest]
 }
 

@@ -75,7 +75,7 @@ impl<'s> Agenda<'s> {
         self.first_sequence = reserved.next().unwrap_or_default();
         reserved.for_each(drop);
 
-        self.ahead.sort();
+        self.ahead.sort_unstable();
         self.ahead.reverse();
         self.queue_next(transport);
     }

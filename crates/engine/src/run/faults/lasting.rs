@@ -167,7 +167,7 @@ impl Lasting {
     fn connected_group(&self, candidates: &[bool], first: Option<NodeId>) -> Vec<bool> {
         let rank = |node| (Some(node) != first, self.targets.contains(&node), self.unreached_by(node).count(), node);
         let mut order = Vec::from_iter(NodeId::all(candidates.len() as u32).map(rank));
-        order.sort();
+        order.sort_unstable();
 
         let mut group = candidates.to_vec();
         for (.., node) in order {

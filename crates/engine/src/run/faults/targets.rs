@@ -215,7 +215,7 @@ impl Injector {
         let is_outside = |node| self.membership.outside().contains(&node);
         nodes.sort_by_key(|node| (is_outside(*node) != joins, !self.targets.can_change(world, by, *node)));
         nodes.truncate(count);
-        nodes.sort();
+        nodes.sort_unstable();
         nodes
     }
 
@@ -229,7 +229,7 @@ impl Injector {
             let all = world.agenda.substitutes(by);
             nodes.extend(all.into_iter().find(|node| self.needs_repair(world, by, *node, None)));
         }
-        nodes.sort();
+        nodes.sort_unstable();
         nodes.dedup();
         (!nodes.is_empty()).then_some(nodes)
     }

@@ -39,7 +39,7 @@ pub fn edited(old: &Assignment, edit: Edit, config: &Config) -> Result<Assignmen
     if !matches!(edit, Edit::Move(..) | Edit::Split(_)) {
         balance(&mut new, config);
     }
-    new.groups.sort();
+    new.groups.sort_unstable();
     Ok(new)
 }
 

@@ -224,7 +224,7 @@ impl Master {
                 lacking.push((count, *chunk));
             }
         }
-        lacking.sort();
+        lacking.sort_unstable();
 
         // Clones must leave bandwidth for the clients.
         let limit = cx.config().clones as usize;

@@ -178,7 +178,7 @@ impl<L: Layout> Server<L> {
                 let backups = cx.stable().view.in_sync.iter().filter(|server| **server != me);
                 let mut matched: Vec<Index> =
                     backups.map(|server| self.copies.progress[server.index()].matched).collect();
-                matched.sort();
+                matched.sort_unstable();
                 matched.iter().rev().nth(copies as usize - 1).copied().unwrap_or_default()
             }
         };

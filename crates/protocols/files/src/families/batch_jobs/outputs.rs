@@ -155,7 +155,7 @@ impl JobOracle {
         }
 
         let mut sorted = maps.to_vec();
-        sorted.sort();
+        sorted.sort_unstable();
         results.require(Check::ExactlyOnce as usize, sorted.iter().copied().eq(0..self.rules.maps), || {
             evidence!("wrong-inputs", "{name} has used the map tasks {sorted:?}")
         });

@@ -80,7 +80,7 @@ impl Ring {
     /// Sorts the points and removes duplicates, because two virtual nodes of a member can have the same token. Sorting
     /// is fast here, because the points consist of a few sorted sequences.
     fn order(&mut self) {
-        self.points.sort();
+        self.points.sort_unstable();
         self.points.dedup();
     }
 
