@@ -32,5 +32,5 @@ pub use layout::{Layout, UnknownField};
 pub use meaning::Meaning;
 pub use own_transactions::only_lists;
 pub use promise::promised;
-pub use read::{Format, Reader, read};
+pub use read::{Format, Reader, read, read_own};
 pub use write::edn as write_edn;

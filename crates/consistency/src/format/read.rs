@@ -355,6 +355,14 @@ fn with_calls(returns: Vec<Event>) -> Vec<Event> {
     placed.into_iter().map(|(_, event)| event).collect()
 }
 
+/// Reads the history that a run has written. The site calls only this, and so does without the other formats.
+///
+/// # Errors
+/// Returns the first wrong line.
+pub fn read_own(text: &str) -> Result<History, BadLine> {
+    history_of(json_lines::events(text)?, Format::JsonLines, &[])
+}
+
 /// Reads a history in the given format. Detects the format if none is given.
 ///
 /// # Errors

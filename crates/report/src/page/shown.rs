@@ -7,7 +7,7 @@ use crate::text::schedule;
 use crate::text::steps::Steps;
 use crate::text::vocabulary::Vocabulary;
 use serde_json::{Map, Value, json};
-use splitbrain_consistency::format::{Format, promised, read};
+use splitbrain_consistency::format::read_own;
 use splitbrain_consistency::history::{End, History, Kind, Operation};
 use splitbrain_consistency::linearizable::moments::moments;
 use splitbrain_consistency::linearizable::translate::{Model, translate};
@@ -115,14 +115,15 @@ pub fn explained(why: &[usize], history: &[String]) -> Value {
 /// linearizability does not support.
 fn order_of_run(lines: &[String]) -> Option<Order> {
     let text = lines.iter().map(|line| format!("{line}\n")).collect::<String>();
-    let history = read(&text, Some(Format::JsonLines)).ok().filter(|history| !is_transactional(history))?;
+    let history = read_own(&text).ok().filter(|history| !is_transactional(history))?;
     let request = |operation: u32| {
         let line = history.operations[operation as usize].line as usize - 1;
         let line: Value = serde_json::from_str(&lines[line]).ok()?;
         line["request"].as_str().map(str::to_owned)
     };
     let mut order = order(&history, Model::of(&history)?, request)?;
-    if promised(&text, Format::JsonLines).is_some() {
+    let first: Value = serde_json::from_str(&lines[0]).ok()?;
+    if first["consistency"].is_string() {
         // The store promises less than linearizability, so a conflict is no mistake.
         order.conflicting.clear();
     }
