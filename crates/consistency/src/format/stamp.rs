@@ -11,7 +11,7 @@ const BILLION: Stamp = 1_000_000_000;
 pub(super) const HALF_A_DAY: Stamp = 12 * 3600 * BILLION;
 
 /// The formats of dates besides RFC 3339, without their zones. `01/02/2025` is missing, because it has two meanings.
-const DATES: [&str; 14] = [
+const DATES: [&str; 27] = [
     "%Y/%m/%d %H:%M:%S%.f",
     "%Y.%m.%d %H:%M:%S%.f",
     "%Y-%m-%d %H:%M:%S%.f",
@@ -26,6 +26,19 @@ const DATES: [&str; 14] = [
     "%b %d, %Y %H:%M:%S%.f",
     "%b %d, %Y %I:%M:%S%.f %p",
     "%B %d, %Y %I:%M:%S%.f %p",
+    "%a %b %d %I:%M:%S%.f %p %Y",
+    "%a %d %b %Y %I:%M:%S%.f %p",
+    "%a %d %b %H:%M:%S%.f %Y",
+    "%A, %B %d, %Y %I:%M:%S%.f %p",
+    "%A, %d %B %Y %H:%M:%S%.f",
+    "%B %d, %Y %H:%M:%S%.f",
+    "%b %d, %Y, %I:%M:%S%.f %p",
+    "%b %d, %Y @ %H:%M:%S%.f",
+    "%b %d %Y %H:%M:%S%.f",
+    "%d/%b/%Y %H:%M:%S%.f",
+    "%Y-%b-%d %H:%M:%S%.f",
+    "%Y/%m/%d %I:%M:%S%.f %p",
+    "%Y/%m/%d - %H:%M:%S%.f",
 ];
 const TIMES_OF_DAY: [&str; 2] = ["%H:%M:%S%.f", "%I:%M:%S%.f %p"];
 const OFFSETS: [&str; 3] = ["%:z", "%z", "%:::z"];
@@ -166,6 +179,27 @@ mod tests {
         assert_eq!(millis("2024-02-28 23:59:59,900{GMT}", "2024-03-01T00:00:00.1Z"), 86_400_200);
         assert_eq!(millis("1970-01-01 00:00:00", "2025-01-01 00:00:00"), 1_735_689_600_000);
         assert_eq!(millis("2023-12-31T23:00:00-01:30", "2024-01-01T02:30:00+0200"), 0);
+    }
+
+    #[test]
+    fn the_dates_of_common_tools_and_locales_are_read() {
+        for text in [
+            "Fri Jan 31 03:00:01 PM UTC 2025",
+            "Fri 31 Jan 2025 03:00:01 PM UTC",
+            "Fri 31 Jan 15:00:01 UTC 2025",
+            "Friday, January 31, 2025 03:00:01 PM",
+            "Friday, 31 January 2025 15:00:01",
+            "January 31, 2025 15:00:01",
+            "Jan 31, 2025, 03:00:01 PM",
+            "Jan 31, 2025 @ 15:00:01.000",
+            "Jan 31 2025 15:00:01",
+            "31/Jan/2025 15:00:01",
+            "2025-Jan-31 15:00:01.000000",
+            "2025/01/31 03:00:01 PM",
+            "2025/01/31 - 15:00:01",
+        ] {
+            assert_eq!(of(text), Some(of("2025-01-31T15:00:01Z").unwrap()), "{text}");
+        }
     }
 
     #[test]
