@@ -118,3 +118,21 @@ fn impossible_percentiles_are_refused() {
         assert!(ran.code == 2 && ran.err.contains(why), "{latency}: {}", ran.err);
     }
 }
+
+#[test]
+fn a_fault_takes_the_delays_of_the_network_in_each_spelling() {
+    let digest = |keys: String| {
+        let text = format!("protocol: raft\nnodes: 3\nduration: 2s\nfaults:\n  - {keys}\n");
+        let ran = splitbrain(&["run", &file("measured-fault", text), "--json"]);
+        assert_eq!(ran.code, 0, "{keys}: {}", ran.err);
+        ran.json()["digest"].take()
+    };
+
+    let mut digests = Vec::new();
+    for delay in ["{ p50: 20ms, p99: 80ms }", "{ p50: 30ms, p99: 80ms }", "{ uniform: [20ms, 30ms] }"] {
+        let nested = digest(format!("degrade: {{ at: 1s, for: 500ms, network: {{ latency: {delay} }} }}"));
+        assert_eq!(digest(format!("{{ latency: {delay}, at: 1s, for: 500ms }}")), nested);
+        assert!(!digests.contains(&nested), "{delay} has no effect");
+        digests.push(nested);
+    }
+}

@@ -15,6 +15,7 @@ pub(crate) mod sentence;
 pub(crate) mod verbs;
 pub(crate) mod words;
 
+use crate::file::delays;
 use crate::load::aliases::{FAULT_KEYS, move_units};
 use crate::load::values::{expand_change_of_links, parts_per};
 use crate::text::document::{Object, move_into, rename};
@@ -24,6 +25,7 @@ use sentence::{CLAUSES, Sentence};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos, NodeRole, Span};
 use splitbrain_engine::faults::declared::{KINDS, KindInfo};
+use splitbrain_engine::network::latency::Delay;
 use verbs::Verb;
 use words::Words;
 
@@ -204,6 +206,13 @@ impl Statement {
     }
 }
 
+/// Returns whether a value is a delay as `network.latency` takes it, and more than a time or a range.
+fn is_distribution(value: &Value) -> bool {
+    let mut delay = value.clone();
+    delays::expand(&mut delay);
+    read::<Delay>(&delay).is_ok()
+}
+
 /// Moves the keys that belong to a section of a fault into it.
 pub(crate) fn gather(kind: &KindInfo, keys: &mut Object) {
     if kind.keys.contains(&"change") && !keys.contains_key("change") {
@@ -270,6 +279,8 @@ impl Parts {
             verbs.retain(|found| !can_be_key(found));
         }
         match &verbs[..] {
+            // The keys of a distribution are no keys of the fault.
+            [(key, _)] if *key == "latency" && is_distribution(&keys[*key]) => Ok(parts("degrade", "", &Value::Null)),
             [(key, _)] => Ok(parts(key, key, &keys[*key])),
             [] => {
                 let is_common =
