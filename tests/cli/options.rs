@@ -123,3 +123,15 @@ fn long_work_shows_a_bar_with_an_estimate_on_a_terminal() {
     assert!(shown.contains(" of 600 seeds, about "), "{shown}");
     assert!(!on_terminal("--quiet").contains(" left"));
 }
+
+#[test]
+fn bug_takes_the_name_that_reports_print_for_an_inner_protocol() {
+    let planted = |options: &[&str]| {
+        let ran = splitbrain(&[&["run", "cp-store", "--json"], options].concat());
+        assert_ne!(ran.code, 2, "{}", ran.err);
+        ran.json()["bugs"].take()
+    };
+    let by_set = planted(&["--bug", "any-replica-reads", "--set", r#"config.raft.bugs=["no-up-to-date-check"]"#]);
+    assert!(by_set.to_string().contains("raft.no-up-to-date-check"), "{by_set}");
+    assert_eq!(planted(&["--bug", "raft.no-up-to-date-check,any-replica-reads"]), by_set);
+}

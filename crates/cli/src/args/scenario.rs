@@ -2,6 +2,7 @@
 
 use clap::Args;
 use splitbrain_scenario::isolation::{self, Weakening};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The scenario of a command, with overrides.
@@ -39,9 +40,14 @@ pub(crate) struct Planted {
 }
 
 impl Planted {
-    /// Returns the override that plants the bugs, if there are any.
-    pub fn as_override(&self) -> Option<String> {
-        (!self.bugs.is_empty()).then(|| format!("config.bugs={}", serde_json::json!(self.bugs)))
+    /// Returns the overrides that plant the bugs. That of a protocol within another has a prefix, as in reports.
+    pub fn as_overrides(&self) -> Vec<String> {
+        let mut by_part: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        for bug in &self.bugs {
+            let (part, name) = bug.split_at(bug.rfind('.').map_or(0, |dot| dot + 1));
+            by_part.entry(part).or_default().push(name);
+        }
+        by_part.iter().map(|(part, names)| format!("config.{part}bugs={}", serde_json::json!(names))).collect()
     }
 }
 
@@ -62,7 +68,7 @@ impl Settings {
     /// Returns all values as overrides, `path=value`.
     pub fn overrides(&self) -> Vec<String> {
         let plan = self.plan.iter().map(|plan| format!("plan={plan}"));
-        plan.chain(self.planted.as_override()).chain(self.set.iter().cloned()).collect()
+        plan.chain(self.planted.as_overrides()).chain(self.set.iter().cloned()).collect()
     }
 }
 

@@ -20,7 +20,7 @@ use splitbrain_scenario::VerdictKind::Unmet;
 use splitbrain_search::explore::{Ended, Exploration, Explored, Limits, Options};
 
 pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<u8, Failure> {
-    let overrides: Vec<String> = args.planted.as_override().into_iter().chain(args.set.iter().cloned()).collect();
+    let overrides: Vec<String> = args.planted.as_overrides().into_iter().chain(args.set.iter().cloned()).collect();
     let scenario = read::scenario_of_size(catalog, &args.scenario, &overrides, |entry| entry.explored_size)?;
     let entry = find(catalog.entries, &scenario)?;
     let (limits, options) = (limits(args), options(args));
