@@ -109,6 +109,12 @@ fn the_shrunk_failure_of_a_limit_expects_that_limit() {
 }
 
 #[test]
+fn shrink_does_not_call_a_missed_limit_on_a_metric_a_pass() {
+    let ran = with("unshrunk", "raft", &json!({ "latency-p50-at-most": "1us" }), "shrink s.json");
+    assert!(ran.code == 2 && ran.err.contains("misses an expectation (expected latency"), "{}", ran.err);
+}
+
+#[test]
 fn a_folder_runs_each_scenario_or_names_it() {
     let place = folder("mixed-folder");
     let calm = r#"{ "protocol": "raft", "nodes": 3 }"#;

@@ -54,7 +54,7 @@ fn no_command_lets_a_schedule_pass_whose_lines_no_longer_fit() {
 #[test]
 fn update_keeps_the_lines_that_fit() {
     let here = folder_with("old-updated", &read(PASSING));
-    expect_in(&here, "replay old.json --update", 4, "the file now has that run");
+    expect_in(&here, "replay old.json --update", 4, "the file now has that run, with ");
 
     let ran = splitbrain(&["run", here.join("old.json").to_str().unwrap(), "--json"]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));

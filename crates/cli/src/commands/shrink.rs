@@ -13,6 +13,18 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_explain::smallest::Failing;
 use splitbrain_report::text::run::command;
 use splitbrain_report::text::smallest;
+use splitbrain_scenario::{Prepared, RunOptions, VerdictKind};
+
+fn nothing_to_shrink(ready: &Prepared, seed: u64) -> Failure {
+    let origin = &ready.scenario().origin;
+    let verdict = ready.run(seed, RunOptions::default()).verdict;
+    if verdict.kind == VerdictKind::Unmet {
+        let reasons = verdict.reasons.join("; ");
+        let why = format!("seed {seed} misses an expectation ({reasons}), but violates no check");
+        return Failure::Bad(format!("{origin}: {why}, so there is nothing to shrink"));
+    }
+    Failure::Bad(format!("{origin}: seed {seed} does not fail, so there is nothing to shrink"))
+}
 
 pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -22,7 +34,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     let pool = workers(args.jobs)?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
-    let Opened { entry, scenario, .. } = opened.drawn(seed);
+    let Opened { entry, scenario, ready, .. } = opened.drawn(seed);
 
     doing(command("shrink", &scenario, seed));
     let shrunk = pool.install(|| Some(shrink(Failing::of(entry, &scenario, seed)?, !args.no_schedule, quiet)));
@@ -31,8 +43,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
         say("interrupted before the run has failed");
         return Ok(EXIT_CODE);
     }
-    let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
-    let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;
+    let shrunk = shrunk.ok_or_else(|| nothing_to_shrink(&ready, seed))?;
     set_aside::warn(&scenario.origin, &scenario.file.expect, &shrunk.file().expect, "only the failure is kept");
     if args.json {
         print_json(&as_json(&scenario, &shrunk))?;

@@ -122,8 +122,14 @@ impl Searched<'_> {
         if let Some(source) = &stored.source {
             renewed["source"] = json!(source);
         }
+        let lines_after = renewed["schedule"].as_array().map_or(0, Vec::len);
+        let lines_before = stored.schedule.as_ref().map_or(0, Vec::len);
         write_files(&[destination.data(&text(&stamped(renewed)))])?;
         self.replayed.details += "; the file now has that run";
+        // A schedule without a failure passes from now on, however little is left of it.
+        if self.check.is_none() {
+            self.replayed.details += &format!(", with {} instead of {lines_before}", count(lines_after as u64, "line"));
+        }
         Ok(())
     }
 
