@@ -89,7 +89,7 @@ impl<T: Typed> Typed for &mut T {
     }
 }
 
-/// Has a method `argument` only if `T` is [`Typed`]. For other types, the compiler dereferences it and finds the method
+/// Has a method `argument` only if `T` is `Typed`. For other types, the compiler dereferences it and finds the method
 /// of [`AsValue`]. Two implementations of one trait would overlap.
 pub struct Probe<'a, T>(pub AsValue<'a, T>);
 
