@@ -203,3 +203,12 @@ fn a_long_history_of_register_transactions_is_decided() {
     let stale = check("long-transactions", history(&|round| round * 2 - u32::from(round == 7_000)), "");
     assert_eq!(stale.code, 1, "{}{}", stale.out, stale.err);
 }
+
+#[test]
+fn the_error_for_a_date_gives_no_advice_that_drops_the_times() {
+    let date = |second| format!("Fri Jan 31 10:00:0{second} CET 2025");
+    let write =
+        serde_json::json!({ "process": 0, "type": "ok", "f": "write", "value": 1, "start": date(1), "end": date(2) });
+    let ran = crate::splitbrain(&["check", &crate::file("named-zone", format!("{write}\n"))]);
+    assert!(ran.code == 2 && ran.err.contains("UTC or an offset") && !ran.err.contains("--order"), "{}", ran.err);
+}

@@ -329,7 +329,7 @@ struct Place<'p> {
 impl Place<'_> {
     /// Reads a time that can be compared with the others of the file.
     fn time(&self, meaning: Meaning, time: Option<&Value>, notes: &mut Notes) -> Result<Stamp, BadLine> {
-        const FORMS: &str = "a number or a date such as `2025-01-31 23:59:58.5 +0100`, or else `--order lines`";
+        const FORMS: &str = "a number or a date such as `2025-01-31 23:59:58.5 +0100`, with UTC or an offset as zone";
         let (stamp, scale) = time.and_then(stamp::read).ok_or_else(|| self.wrong(meaning, time, FORMS))?;
 
         let (first, usual, line) = *notes.first_time.get_or_insert((stamp, scale, self.line));

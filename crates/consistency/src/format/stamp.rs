@@ -11,7 +11,7 @@ const BILLION: Stamp = 1_000_000_000;
 pub(super) const HALF_A_DAY: Stamp = 12 * 3600 * BILLION;
 
 /// The formats of dates besides RFC 3339, without their zones. `01/02/2025` is missing, because it has two meanings.
-const DATES: [&str; 27] = [
+const DATES: [&str; 30] = [
     "%Y/%m/%d %H:%M:%S%.f",
     "%Y.%m.%d %H:%M:%S%.f",
     "%Y-%m-%d %H:%M:%S%.f",
@@ -39,6 +39,9 @@ const DATES: [&str; 27] = [
     "%Y-%b-%d %H:%M:%S%.f",
     "%Y/%m/%d %I:%M:%S%.f %p",
     "%Y/%m/%d - %H:%M:%S%.f",
+    "%Y-%m-%d_%H:%M:%S%.f",
+    "%Y-%m-%d, %H:%M:%S%.f",
+    "%d %b %Y, %H:%M:%S%.f",
 ];
 const TIMES_OF_DAY: [&str; 2] = ["%H:%M:%S%.f", "%I:%M:%S%.f %p"];
 const OFFSETS: [&str; 3] = ["%:z", "%z", "%:::z"];
@@ -197,6 +200,9 @@ mod tests {
             "2025-Jan-31 15:00:01.000000",
             "2025/01/31 03:00:01 PM",
             "2025/01/31 - 15:00:01",
+            "2025-01-31_15:00:01",
+            "2025-01-31, 15:00:01",
+            "31 Jan 2025, 15:00:01",
         ] {
             assert_eq!(of(text), Some(of("2025-01-31T15:00:01Z").unwrap()), "{text}");
         }
