@@ -115,6 +115,17 @@ fn shrink_does_not_call_a_missed_limit_on_a_metric_a_pass() {
 }
 
 #[test]
+fn an_outage_does_not_shrink_to_a_slow_start() {
+    let place = folder("outage");
+    let start = "protocol: raft\nnodes: 3\nduration: 3s\nfaults: [crash leader at 1s for 1s]";
+    std::fs::write(place.join("s.yaml"), format!("{start}\nexpect: {{ leader-within: 50ms }}\n")).unwrap();
+    assert!(run(&place, "run s.yaml --seed 3").out.contains("without a leader from 1.00s on"));
+
+    let shrunk = run(&place, "shrink s.yaml --seed 3").out;
+    assert!(shrunk.contains("without a leader from") && !shrunk.contains("from 0ns on"), "{shrunk}");
+}
+
+#[test]
 fn a_folder_runs_each_scenario_or_names_it() {
     let place = folder("mixed-folder");
     let calm = r#"{ "protocol": "raft", "nodes": 3 }"#;

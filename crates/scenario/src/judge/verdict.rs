@@ -199,25 +199,24 @@ pub fn broken_bounds(summary: &Summary, expect: &Expect) -> Vec<(&'static str, E
             phrase!("{done} of {begun} operations completed, although the fault should have blocked them"),
         ));
     }
-    let mut time = |key, bound: Option<Nanos>, found: Option<(Nanos, String)>| {
+    let mut time = |key, bound: Option<Nanos>, found: Option<(Nanos, Evidence)>| {
         if let (Some(bound), Some((found, what))) = (bound, found)
             && found > bound
         {
             broken.push((key, phrase!("{what} {}; the limit is {bound}", found.rounded())));
         }
     };
-    let leaderless =
-        summary.leaderless.map(|(long, from)| (long, format!("without a leader from {} on, for", from.rounded())));
-    time("leader-within", expect.leader_within, leaderless);
-    let (gap, from) = summary.clients.longest_gap;
-    time(
-        "unavailable-at-most",
-        expect.unavailable_at_most,
-        Some((gap, format!("no operation completed from {} on, for", from.rounded()))),
-    );
+    // A slow start is another failure than an outage, so shrinking must not turn one into the other.
+    let period = |what: &str, (length, from): (Nanos, Nanos)| {
+        let kind = if from == Nanos::ZERO { "from-the-start" } else { "" };
+        (length, evidence!(kind, "{what} from {} on, for", from.rounded()))
+    };
+    time("leader-within", expect.leader_within, summary.leaderless.map(|found| period("without a leader", found)));
+    let gap = period("no operation completed", summary.clients.longest_gap);
+    time("unavailable-at-most", expect.unavailable_at_most, Some(gap));
     let longest = summary.doubts.as_ref().and_then(|doubts| doubts.longest()).unwrap_or(Nanos::ZERO);
-    time("in-doubt-at-most", expect.in_doubt_at_most, Some((longest, "the longest doubt:".to_owned())));
-    let settled = summary.settled.map(|(took, _)| (took, "time until the cluster had settled:".to_owned()));
+    time("in-doubt-at-most", expect.in_doubt_at_most, Some((longest, phrase!("the longest doubt:"))));
+    let settled = summary.settled.map(|(took, _)| (took, phrase!("time until the cluster had settled:")));
     time("settles-within", expect.settles_within, settled);
     if let Some(bound) = expect.in_doubt_at_least.filter(|bound| longest < *bound) {
         let longest = longest.rounded();
