@@ -102,10 +102,10 @@ fn the_editor_marks_a_slip_and_opens_a_shrunk_file() {
     tab.run_edited(&script("node.n = ;"));
     assert_eq!(tab.marked_lines(), ["      node.n = ;"]);
     tab.run_edited(&script("if (node.lits) node.n = 0;"));
+    let report = tab.text("#editor-result");
     assert!(
-        tab.text("#editor-result").contains("vacuous\nmissing    script.js:8: `lits`"),
-        "{}",
-        tab.text("#editor-result")
+        report.contains("verdict    vacuous") && report.contains("proves nothing: script.js:8: `lits`"),
+        "{report}"
     );
     assert_eq!(tab.marked_lines(), ["      if (node.lits) node.n = 0;"]);
     assert_eq!(tab.evaluate("words.placeholder"), "or type: crash n1 for 1s");

@@ -8,7 +8,7 @@ use splitbrain_registry::{Entry, find};
 use splitbrain_report::files::smallest::concise;
 use splitbrain_report::text::hunt::{text, verdict};
 use splitbrain_report::text::smallest;
-use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_scenario::{Scenario, SeedRange, VerdictKind, WrittenBy};
 use splitbrain_search::hunt::{Candidate, Hunt, Method, candidates, hunt};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -84,6 +84,7 @@ fn again<'e>(entry: &'e Entry, now: &Scenario, mut file: Value) -> Option<Failin
 
 fn failure(scenario: &Scenario, shrunk: &Shrunk, first_line: &str) -> String {
     let mut small = concise(scenario, shrunk);
+    small["written_by"] = json!(WrittenBy { version: WrittenBy::own_version().to_owned(), command: None });
     // The page and the command should say that it fails, and not that this is expected.
     small["expect"].as_object_mut().map(|expect| expect.remove("violates"));
     let verdict = if shrunk.file().expect.violates.is_none() { VerdictKind::Stalled } else { VerdictKind::Violated };

@@ -38,6 +38,10 @@ fn start() {
     // The engine's hook would keep the text for a `catch_unwind` that never returns here.
     quiet_panics();
     std::panic::set_hook(Box::new(|panic| on_panic(&panic.to_string())));
+
+    // A shared schedule names the version that wrote it, as the program of the same commit does.
+    let commit = option_env!("SPLITBRAIN_COMMIT").unwrap_or("unknown commit");
+    splitbrain_scenario::WrittenBy::set_own_version(format!("{} ({commit})", env!("CARGO_PKG_VERSION")).leak());
 }
 
 fn entries() -> Vec<Entry> {
