@@ -21,6 +21,9 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
     Some(match path {
         ["$schema"] => r#""splitbrain.schema.json""#,
         ["schedule"] => r#"["fire n1 election", "crash n2"]"#,
+        ["written_by"] => r#"{ "version": "0.1.0" }"#,
+        ["written_by", "version"] => r#""0.1.0""#,
+        ["written_by", "command"] => r#""splitbrain hunt raft""#,
         ["swarm"] => r#"{ "nodes": [3, 5] }"#,
         ["scenario"] => r#"{ "protocol": "raft", "nodes": 3 }"#,
         [.., "script"] => r#"["1500ms c1 n2 put k1 5"]"#,
