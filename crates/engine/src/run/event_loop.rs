@@ -153,7 +153,7 @@ impl TimedRun<'_> {
                 world.perform(client, action);
             }
             Event::Arrival => world.on_arrival(),
-            Event::PollInbox { node } => self.poll_inbox(node),
+            Event::PollInbox { node } => self.poll_inbox(node, key),
             Event::Walk { message } => self.faults.walk(world, message),
             Event::Fault(event) => self.faults.handle(world, event),
         }
@@ -190,7 +190,7 @@ impl World<'_> {
     /// Delivers a message, or registers why it cannot be delivered.
     #[inline(never)]
     fn arrive_slow(&mut self, envelope: &Envelope, sequence: u64) {
-        let Envelope { from, to, number, message } = *envelope;
+        let Envelope { from, to, message, .. } = *envelope;
         // A message that TCP has brought is in the machine already.
         let why = if !self.transport.network.carries_packets && self.transport.network.is_cut(from, to) {
             self.transport.network.traffic.cut += 1;
@@ -203,14 +203,21 @@ impl World<'_> {
             self.transport.holds.wait(by, (sequence, Event::Deliver(*envelope)));
             "the link is held up"
         } else if !self.cluster.is_up(to) {
-            self.transport.network.traffic.at_down_node += 1;
-            self.nodes.discard(message);
-            "the node is down"
+            return self.lose_at_down_node(envelope);
         } else {
             self.transport.network.traffic.delivered += 1;
             return self.nodes.deliver(envelope, &mut self.cluster, &mut self.transport);
         };
+        self.record_undelivered(envelope, why);
+    }
 
+    pub fn lose_at_down_node(&mut self, envelope: &Envelope) {
+        self.transport.network.traffic.at_down_node += 1;
+        self.nodes.discard(envelope.message);
+        self.record_undelivered(envelope, "the node is down");
+    }
+
+    fn record_undelivered(&mut self, &Envelope { from, to, number, .. }: &Envelope, why: &'static str) {
         if let Some(recording) = &mut self.cluster.recording {
             let name = recording.named(from, to, number);
             recording.add(self.cluster.now, self.cluster.steps, to, TraceEvent::Undelivered { from, name, why });

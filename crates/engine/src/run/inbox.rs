@@ -18,8 +18,8 @@ pub(crate) struct Inboxes {
 
 struct Inbox {
     waiting: VecDeque<(Key, Event)>,
-    /// Whether an event is queued that makes the node handle its inbox.
-    poll_scheduled: bool,
+    /// The queued event that makes the node handle its inbox.
+    poll: Option<Key>,
     /// Whether the node is in [`Inboxes::occupied`].
     is_listed: bool,
     step_times: Stream,
@@ -35,7 +35,7 @@ impl Inboxes {
     pub fn new(nodes: u32, seed: u64) -> Self {
         let inbox = |node| Inbox {
             waiting: VecDeque::new(),
-            poll_scheduled: false,
+            poll: None,
             is_listed: false,
             step_times: Stream::new(seed, Purpose::Pace, u64::from(node)),
         };
@@ -99,13 +99,14 @@ impl TimedRun<'_> {
     }
 
     /// Handles the event that has waited longest.
-    pub fn poll_inbox(&mut self, node: NodeId) {
-        let inbox = &mut self.world.inboxes.nodes[node.index()];
-        debug_assert!(inbox.poll_scheduled, "only one poll of an inbox is queued at a time");
-        inbox.poll_scheduled = false;
+    pub fn poll_inbox(&mut self, node: NodeId, poll: Key) {
+        // A crash has emptied the inbox for which this poll was queued.
+        if self.world.inboxes.nodes[node.index()].poll.take_if(|queued| *queued == poll).is_none() {
+            return;
+        }
 
         // A pause may have begun since the poll was queued. Its end queues the next poll.
-        if self.world.transport.active_faults.paused(node).is_none() || !self.world.cluster.is_up(node) {
+        if self.world.transport.active_faults.paused(node).is_none() {
             if let Some((key, event)) = self.world.inboxes.nodes[node.index()].waiting.pop_front() {
                 self.hold_followers(&event);
                 self.dispatch_slow(key, event);
@@ -181,17 +182,15 @@ impl World<'_> {
 
     /// Queues an event that makes a running node handle the first event of its inbox.
     fn schedule_poll(&mut self, node: NodeId) {
-        let is_up = self.cluster.is_up(node);
-        let paused = self.transport.active_faults.paused(node).is_some() && is_up;
-        let inbox = &mut self.inboxes.nodes[node.index()];
-        if paused || inbox.poll_scheduled || inbox.waiting.is_empty() {
+        let paused = self.transport.active_faults.paused(node).is_some();
+        let inbox = &self.inboxes.nodes[node.index()];
+        if paused || inbox.poll.is_some() || inbox.waiting.is_empty() {
             return;
         }
-        inbox.poll_scheduled = true;
 
-        // A node that is down loses its events at once.
-        let takes = if is_up { self.step_time(node) } else { Nanos::ZERO };
-        self.transport.queue.push(self.cluster.now + takes, Event::PollInbox { node });
+        let takes = self.step_time(node);
+        let poll = self.transport.queue.push(self.cluster.now + takes, Event::PollInbox { node });
+        self.inboxes.nodes[node.index()].poll = Some(poll);
 
         // The event may have arrived before the node became slow, for example in a pause.
         if let Some((by, _)) = self.transport.active_faults.slow(node).filter(|_| takes > Nanos::ZERO) {
@@ -199,9 +198,28 @@ impl World<'_> {
         }
     }
 
-    /// Continues with the inbox of a node that has resumed or crashed. Events for a crashed node are lost.
+    /// Continues with the inbox of a node that has resumed.
     pub fn on_resumed(&mut self, node: NodeId) {
         self.schedule_poll(node);
+        self.inboxes.review(node);
+    }
+
+    /// Loses all that waits for a node that has crashed. It was in the memory of its machine.
+    pub fn empty_inbox(&mut self, node: NodeId) {
+        let inbox = &mut self.inboxes.nodes[node.index()];
+        inbox.poll = None;
+        for (key, event) in std::mem::take(&mut inbox.waiting) {
+            match event {
+                Event::Deliver(envelope) => self.lose_at_down_node(&envelope),
+                // The timers of a node keep track of their queued events.
+                Event::Timer { timer, .. } => _ = self.transport.runs_out(node, timer, key, self.cluster.now),
+                Event::Request { request, .. } | Event::Forwarded { request, .. } => {
+                    self.note(|| format!("{request} is lost in the inbox of {node}"));
+                }
+                // The crash has cancelled its syncs, and ended the connections for which it passes replies on.
+                _ => {}
+            }
+        }
         self.inboxes.review(node);
     }
 }

@@ -106,7 +106,7 @@ impl Injector {
             self.crash_while_down(world, node, crash);
         }
 
-        world.on_resumed(node);
+        world.empty_inbox(node);
         self.blockade.review(world);
     }
 
