@@ -40,9 +40,17 @@ impl Cluster {
         }
     }
 
-    pub fn narrate_leadership(&mut self, node: NodeId, meaning: &Meaning) {
+    /// Returns the sender of the message that the current step delivers.
+    #[inline]
+    pub fn sender(&self) -> Option<NodeId> {
         let (step, sender) = self.last_delivery;
-        if let Some(Leadership::Ends(term)) = meaning.leads.filter(|_| step == self.steps) {
+        (step == self.steps).then_some(sender)
+    }
+
+    pub fn narrate_leadership(&mut self, node: NodeId, meaning: &Meaning) {
+        // The fact of a record comes with its sync, which may be a later step.
+        let sender = self.sender().or(self.slots[node.index()].wrote_at_message_of);
+        if let (Some(Leadership::Ends(term)), Some(sender)) = (meaning.leads, sender) {
             self.narrate(|chronicle, _| chronicle.enters_term_at_message(node, term, sender));
         }
         self.narrate(|chronicle, now| match (meaning.leads, meaning.leads_group) {

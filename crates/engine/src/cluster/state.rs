@@ -28,6 +28,8 @@ pub(crate) struct Slot {
     pub crash_point: Option<(CrashPoint, Remains)>,
     /// Whether the node has found its disk damaged and stays down for good.
     pub halted: bool,
+    /// The sender of the message at which the node has last written a record, if it did so at a message.
+    pub wrote_at_message_of: Option<NodeId>,
     /// The last text of the node's view. Used only while recording.
     pub headline: String,
 }
@@ -92,6 +94,7 @@ impl Cluster {
             boot: 0,
             crash_point: None,
             halted: false,
+            wrote_at_message_of: None,
             headline: String::new(),
         };
         let mut recording = record.then(Recording::default);

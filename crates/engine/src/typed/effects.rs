@@ -164,6 +164,10 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             cluster.record_write(id, record, N::Stable::file_changes(record), barrier);
         }
 
+        if cluster.chronicle.is_some() {
+            cluster.slots[id.index()].wrote_at_message_of = cluster.sender();
+        }
+
         let Effect::Write { record, .. } = take(effect) else { unreachable!() };
         if cluster.immediate {
             self.members[id.index()].disk.lazy |= !barrier;
