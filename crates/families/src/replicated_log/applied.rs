@@ -130,8 +130,8 @@ impl Applied {
         self.reads.must_include(request).filter(|_| self.replied(request).is_none())
     }
 
-    /// Checks a reply to a client. It must match the reply of the model to the same log entry. A read that bypasses the
-    /// log must return a value that was current at some time between the request and the reply.
+    /// Checks a reply to a client. It must match the reply of the model to the same log entry. A read may instead
+    /// return any value that was current at some time between the request and the reply.
     pub fn answered(
         &mut self,
         node: NodeId,
@@ -145,6 +145,11 @@ impl Applied {
                 self.reads.settled(replied.index);
                 Ok(())
             }
+            // A client may repeat a read that is in the log at a leader that bypasses it.
+            (replied, Reply::Value(value)) if replied.is_none_or(|it| matches!(it.reply, Reply::Value(_))) => {
+                let log = |index: Index| committed.term_at(index).and_then(|term| logs.command(index, term));
+                self.reads.answered(node, request, value, self.executed, log)
+            }
             (Some(replied), _) => {
                 let expected = &replied.reply;
                 Err(evidence!(
@@ -152,11 +157,7 @@ impl Applied {
                     "{node} answered {request} with `{reply}`, but the committed log gives `{expected}`"
                 ))
             }
-            (None, Reply::Value(value)) => {
-                let log = |index: Index| committed.term_at(index).and_then(|term| logs.command(index, term));
-                self.reads.answered(node, request, value, self.executed, log)
-            }
-            (None, Reply::Written | Reply::Swapped(_)) => Err(evidence!(
+            (None, _) => Err(evidence!(
                 "wrong-reply",
                 "{node} answered {request} with `{reply}`, but the request is not in the committed log"
             )),
