@@ -52,6 +52,9 @@ impl World<'_> {
             let ready = self.transport.liveness.ready(calm, backlog.missing, backlog.unseen);
             StablePeriod { since: now, calm, ready, nodes, serving, only_leader }
         });
+        if let Some(period) = &period {
+            self.transport.prefer_leader_among(&period.nodes, now);
+        }
         self.transport.liveness.begin(period, self.moment());
         self.look_at_change();
     }

@@ -68,6 +68,8 @@ pub(crate) struct TimedTransport {
     pub draws: Draws,
     /// The term in which each node leads, according to emitted facts, or 0 if it does not lead.
     leads: Vec<u64>,
+    /// The time at which each node has last been elected.
+    elected_at: Vec<Nanos>,
     /// The highest term in which any node has been elected. If terms can fall, only the nodes that still lead count.
     highest: u64,
     /// The time since which the current leader of the highest term has led.
@@ -135,6 +137,7 @@ impl TimedTransport {
             disks: (0..nodes).map(|n| Stream::new(seed, Purpose::Disk, u64::from(n))).collect(),
             draws: setup.draws(Draw::is_of_transport),
             leads: vec![0; count],
+            elected_at: vec![Nanos::ZERO; count],
             highest: 0,
             led_since: None,
             measures: Measures::until(setup.end_of_open_load()),
@@ -291,12 +294,13 @@ impl Transport for TimedTransport {
                     self.measures.on_entered(term);
                 }
                 self.leads_no_more(node, now);
-                self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
+                self.review_leader(now);
                 return;
             }
             Some(Leadership::Begins(term)) => term,
         };
         self.leads[node.index()] = term;
+        self.elected_at[node.index()] = now;
         if term >= self.highest {
             self.led_since = Some(now);
         }
@@ -307,13 +311,13 @@ impl Transport for TimedTransport {
                 self.measures.on_elected(node);
             }
         }
-        self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
+        self.review_leader(now);
         self.retry_faults(now);
     }
 
     fn on_resigned(&mut self, now: Nanos, node: NodeId) {
         self.leads_no_more(node, now);
-        self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
+        self.review_leader(now);
     }
 
     fn add_timer(&mut self, node: NodeId, _: &dyn Debug) {

@@ -1,6 +1,7 @@
 //! Who leads, according to the facts of the nodes.
 
 use super::TimedTransport;
+use crate::observe::liveness::Circumstances;
 use splitbrain_core::node::{Nanos, NodeId};
 
 impl TimedTransport {
@@ -55,6 +56,28 @@ impl TimedTransport {
                 }
             }
         }
+    }
+
+    /// If terms can fall, a node that is cut off may lead a higher term than the one that serves the clients. The
+    /// leader is then that of the connected `group`.
+    pub fn prefer_leader_among(&mut self, group: &[bool], now: Nanos) {
+        if !self.terms_can_fall || self.leader().is_some_and(|leader| group[leader.index()]) {
+            return;
+        }
+        let leaders = (0..group.len()).filter(|node| group[*node] && self.leads[*node] > 0);
+        if let Some(leader) = leaders.max_by_key(|node| self.leads[*node]) {
+            (self.highest, self.led_since) = (self.leads[leader], Some(self.elected_at[leader]));
+            self.measures.on_leader_known(now, true);
+            self.retry_faults(now);
+        }
+    }
+
+    /// Tells the liveness checks who leads now.
+    pub(super) fn review_leader(&mut self, now: Nanos) {
+        if let Some(group) = self.liveness.nodes().filter(|_| self.terms_can_fall).cloned() {
+            self.prefer_leader_among(&group, now);
+        }
+        self.liveness.note_leader(Circumstances { now, step: 0, led: self.led() });
     }
 
     /// Takes the highest term that still has a leader.
