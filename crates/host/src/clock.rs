@@ -16,6 +16,7 @@ impl Clock {
     }
 
     pub fn monotonic<N: Node>(self, cx: &Context<N>) -> Nanos {
-        Nanos(cx.now().0.saturating_sub_signed(self.steps))
+        let epoch = cx.surroundings().map_or(Nanos::ZERO, |surroundings| surroundings.epoch);
+        Nanos(cx.now().0.saturating_sub_signed(self.steps)).saturating_sub(epoch)
     }
 }

@@ -47,6 +47,8 @@ impl Event {
 pub struct Surroundings {
     /// The sum of all steps of the node's clock, in nanoseconds. A monotonic clock has none of them.
     pub clock_steps: i64,
+    /// The reading at which the node's clock has started. It leaves room for a fault that sets the clock back.
+    pub epoch: Nanos,
     /// See [`Context::salt`](crate::node::Context::salt).
     pub salt: u64,
     /// Whether a recording also gets the messages and the facts in words.

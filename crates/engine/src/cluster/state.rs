@@ -72,8 +72,8 @@ pub(crate) struct Cluster {
     pub records_lost: RecordsLost,
     /// Whether the running node has read its clock.
     pub clock_read: Cell<bool>,
-    /// Whether any clock has ever been wrong.
-    clocks_differ: bool,
+    /// The time from which some clock has not shown the true time.
+    pub clocks_differ_since: Option<Nanos>,
     /// Whether a schedule has let a timer expire early. The time then says nothing about what nodes may do.
     pub is_timeless: bool,
 }
@@ -115,7 +115,7 @@ impl Cluster {
             running: Running::Engine,
             records_lost: RecordsLost::default(),
             clock_read: Cell::new(false),
-            clocks_differ: false,
+            clocks_differ_since: None,
             is_timeless: false,
         }
     }
@@ -142,7 +142,7 @@ impl Cluster {
     /// Returns the reading of the node's clock.
     #[inline]
     pub fn reads(&self, id: NodeId) -> Nanos {
-        if self.clocks_differ { self.reads_slow(id) } else { self.now }
+        if self.clocks_differ_since.is_some() { self.reads_slow(id) } else { self.now }
     }
 
     #[inline(never)]
@@ -153,7 +153,7 @@ impl Cluster {
     /// Returns the time of an event at this node, for the oracle.
     #[inline]
     pub fn time_at(&self, id: NodeId) -> Option<Time> {
-        (!self.is_timeless).then(|| Time::new(self.now, self.reads(id), !self.clocks_differ))
+        (!self.is_timeless).then(|| Time::new(self.now, self.reads(id), self.clocks_differ_since.is_none()))
     }
 
     /// Describes what a running node is waiting for.
@@ -310,6 +310,17 @@ impl Cluster {
         }
     }
 
+    /// Sets the reading of all clocks before the nodes start, and returns such a clock. This is not a step.
+    pub fn start_clocks_at(&mut self, epoch: Nanos) -> Clock {
+        let clock = Clock::put(Nanos::ZERO, epoch, 0);
+        for slot in &mut self.slots {
+            (slot.clock, slot.surroundings.epoch) = (clock, epoch);
+        }
+        self.clocks_differ_since = (epoch > Nanos::ZERO).then_some(Nanos::ZERO);
+        self.recording.iter_mut().for_each(|recording| recording.epoch = epoch);
+        clock
+    }
+
     /// Changes the node's clock. This is a step in which no node runs.
     pub fn clock_put(&mut self, id: NodeId, clock: Clock) {
         self.begin(Step::Clock, id);
@@ -317,7 +328,7 @@ impl Cluster {
         let step = reads.0.wrapping_sub(slot.clock.read(self.now).0).cast_signed();
         slot.surroundings.clock_steps = slot.surroundings.clock_steps.wrapping_add(step);
         slot.clock = clock;
-        self.clocks_differ = true;
+        self.clocks_differ_since.get_or_insert(self.now);
 
         self.judge.digest.absorb(reads.0);
         self.judge.digest.absorb(clock.ppm() as u64);

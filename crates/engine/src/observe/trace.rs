@@ -87,6 +87,8 @@ pub struct Recording {
     words: Vec<(usize, String)>,
     /// The salt of the run.
     pub(crate) salt: u64,
+    /// The reading at which the clocks have started.
+    pub(crate) epoch: Nanos,
     /// The health of the nodes as in the picture.
     pub(crate) health: SortedMap<NodeId, Health>,
     /// The same for the votes that they collect.

@@ -27,6 +27,7 @@
 //! | `cut n1,n2->n3`, `heal n1,n2->n3` | messages on these links cannot be delivered until the links heal |
 //! | `choose n2 4` | determines the next random choice of the node |
 //! | `salt 7` | only as the first line: keys are placed as in a run from this seed; without it, as with seed 0 |
+//! | `epoch 2s` | only before the first step: all clocks start at this reading |
 //! | `read-back` | the digest and the counters of the report end here; the checks go on |
 //!
 //! Any line may begin with a time, such as `@150ms `, to which the simulated time advances. Time never goes backward.
@@ -107,6 +108,8 @@ pub enum ScheduleStep<O> {
     Order(NodeId, Order),
     /// Sets the salt with which the nodes place keys.
     Salt(u64),
+    /// Sets the reading at which all clocks start.
+    Epoch(Nanos),
 }
 
 impl<O> ScheduleStep<O> {
@@ -167,6 +170,7 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
             ScheduleStep::BitRot(node, draw) => write!(f, "bit-rot {node} {draw}"),
             ScheduleStep::Order(node, order) => write!(f, "order {node} {order}"),
             ScheduleStep::Salt(salt) => write!(f, "salt {salt}"),
+            ScheduleStep::Epoch(reads) => write!(f, "epoch {reads}"),
             ScheduleStep::ReadBack => f.write_str("read-back"),
             ScheduleStep::EmptyDisk(node) => write!(f, "empty-disk {node}"),
             ScheduleStep::Configure(node, change) => write!(f, "configure {node} {change}"),
@@ -240,6 +244,7 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
         ("choose", [id, answer]) => ScheduleStep::Choose(node(id)?, number(answer, "choice")?),
         ("bit-rot", [id, draw]) => ScheduleStep::BitRot(node(id)?, number(draw, "draw")?),
         ("salt", [salt]) => ScheduleStep::Salt(number(salt, "salt")?),
+        ("epoch", [reads]) => ScheduleStep::Epoch(reads.parse()?),
         ("read-back", []) => ScheduleStep::ReadBack,
         ("empty-disk", [id]) => ScheduleStep::EmptyDisk(node(id)?),
         ("configure", [id, _, ..]) => ScheduleStep::Configure(node(id)?, change(&rest.trim_start()[id.len()..])?),
@@ -255,7 +260,7 @@ fn unreadable(text: &str) -> String {
          `drop n2->n1 Vote#1`, `request n1 c1#1 …`, `begin c1#1 …`, `answer n1 c1#1`, `fail c1#1`, `give-up c1#1`, \
          `sync n2`, `sync n2 4 lie`, `crash n3`, \
          `crash n3 after-write 1`, `crash n3 keeping 2`, `disarm n3`, `restart n3`, `corrupt n3 5`, \
-         `empty-disk n3`, `configure n3 {{…}}`, `order n3 stop`, `salt 7`, \
+         `empty-disk n3`, `configure n3 {{…}}`, `order n3 stop`, `salt 7`, `epoch 2s`, \
          `bit-rot n3 7`, `clock n2 1500ms 200ppm`, `cut n1->n2,n3`, `heal n1->n2,n3`, `choose n2 4` or `read-back`"
     )
 }

@@ -57,7 +57,9 @@ pub(in crate::run) struct Needs {
 impl<O> Script<O> {
     /// Returns the number of choices at the beginning of the schedule. They belong to the start of the nodes.
     pub(in crate::run) fn choices_ahead(&self) -> usize {
-        let is_ahead = |line: &&Line<O>| matches!(line.what, ScheduleStep::Choose(..) | ScheduleStep::Salt(_));
+        let is_ahead = |line: &&Line<O>| {
+            matches!(line.what, ScheduleStep::Choose(..) | ScheduleStep::Salt(_) | ScheduleStep::Epoch(_))
+        };
         self.lines.iter().take_while(is_ahead).count()
     }
 
@@ -281,6 +283,10 @@ impl ScriptedRun {
             // The nodes were created with the salt of the first line.
             ScheduleStep::Salt(salt) if *salt == self.cluster.slots[0].surroundings.salt => {}
             ScheduleStep::Salt(_) => return Err("only the first line can set the salt".to_owned()),
+            ScheduleStep::Epoch(_) if self.cluster.steps > 0 => {
+                return Err("the epoch must come before the first step".to_owned());
+            }
+            ScheduleStep::Epoch(reads) => self.transport.clocks.fill(self.cluster.start_clocks_at(*reads)),
             ScheduleStep::Spare(node) => self.cluster.disarm_crash(*node),
             ScheduleStep::Restart(node) => self.restart(*node)?,
             ScheduleStep::EmptyDisk(node) => {

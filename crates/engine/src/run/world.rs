@@ -99,6 +99,8 @@ impl<'s> World<'s> {
 
     /// Starts the nodes, queues the planned faults, and starts the clients.
     pub fn start(&mut self) {
+        let clock = self.cluster.start_clocks_at(self.agenda.epoch());
+        self.transport.clocks.iter_mut().for_each(|wrong| wrong.clock = clock);
         for id in NodeId::all(self.setup.nodes) {
             self.nodes.start(id, &mut self.cluster, &mut self.transport);
         }

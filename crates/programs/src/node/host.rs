@@ -200,8 +200,9 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
                 }
             }
             Timer::WriteBack => {
+                let now = self.boot.clock.monotonic(cx);
                 disk::write_back(
-                    self.boot.machine.as_ref().map(|machine| machine.dirty_pages(cx.now())).unwrap_or_default(),
+                    self.boot.machine.as_ref().map(|machine| machine.dirty_pages(now)).unwrap_or_default(),
                     cx,
                 );
                 cx.set_timer(timer, disk::write_back_period(cx.config().write_back()));

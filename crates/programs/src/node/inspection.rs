@@ -21,7 +21,7 @@ pub fn inspect<H: Hosting>(process: Option<&mut Process>, boot: &Boot, cx: &mut 
         return copy_folder(&inspection, cx.id(), machine);
     }
     if let Some(machine) = &boot.machine {
-        disk::note_dirty_pages(machine.dirty_pages(cx.now()), cx);
+        disk::note_dirty_pages(machine.dirty_pages(boot.clock.monotonic(cx)), cx);
     }
     write_disk(&inspection, cx.id(), &cx.stable().folder);
 }

@@ -204,7 +204,7 @@ impl Server {
     }
 
     pub(super) fn dirty_pages(&self, cx: &Context<Self>) -> Vec<Request> {
-        self.machine.as_ref().map(|machine| machine.dirty_pages(self.origin + cx.now())).unwrap_or_default()
+        self.machine.as_ref().map(|machine| machine.dirty_pages(self.now(cx))).unwrap_or_default()
     }
 
     pub(super) fn write_back(&mut self, cx: &mut Context<Self>) {

@@ -73,6 +73,11 @@ impl Shift {
         Shift { min, max }
     }
 
+    /// Returns how far it can set a clock back.
+    pub(crate) fn furthest_back(self) -> Nanos {
+        Nanos(self.min.min(0).unsigned_abs())
+    }
+
     /// Draws a value in nanoseconds.
     pub fn draw(self, stream: &mut Stream) -> i64 {
         between(self.min, self.max, stream)

@@ -80,6 +80,11 @@ impl<'s> Agenda<'s> {
         self.queue_next(transport);
     }
 
+    /// Returns the reading at which the clocks must start.
+    pub fn epoch(&self) -> Nanos {
+        super::epoch::epoch(self.declared, &self.plan)
+    }
+
     pub fn queue_next(&mut self, transport: &mut TimedTransport) {
         self.queued = None;
         if let Some(Upcoming { at, sequence, planned }) = self.ahead.pop() {

@@ -7,6 +7,7 @@ mod blockade;
 mod crashes;
 mod degrades;
 mod disks;
+mod epoch;
 mod guests;
 mod inject;
 mod lasting;

@@ -15,6 +15,9 @@ pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
     if recording.salt != 0 {
         lines.push(schedule::Line { at: None, what: ScheduleStep::<String>::Salt(recording.salt) }.to_string());
     }
+    if recording.epoch > Nanos::ZERO {
+        lines.push(schedule::Line { at: None, what: ScheduleStep::<String>::Epoch(recording.epoch) }.to_string());
+    }
     let mut started = 0;
     let mut clock = Nanos::ZERO;
     let (answers, shift) = (Answers::of(recording), shift_of_processes(recording));
