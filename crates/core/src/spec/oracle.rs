@@ -174,12 +174,16 @@ pub struct Time {
     pub clock: Nanos,
     /// Whether all clocks have shown the true time since the start of the run.
     pub clocks_are_true: bool,
+    /// Whether the clock at the node of the event has ever jumped.
+    pub has_jumped: bool,
+    /// How long the event has waited in the inbox of its node.
+    pub waited: Nanos,
 }
 
 impl Time {
     /// Creates the time of a step from the true time and the clock of its node.
     pub fn new(now: Nanos, clock: Nanos, clocks_are_true: bool) -> Self {
-        Time { now, clock, clocks_are_true }
+        Time { now, clock, clocks_are_true, has_jumped: false, waited: Nanos::ZERO }
     }
 }
 
@@ -292,6 +296,12 @@ impl CheckResults {
     #[inline]
     pub fn true_time(&self) -> Option<Nanos> {
         self.time.filter(|time| time.clocks_are_true).map(|time| time.now)
+    }
+
+    /// Returns the reading of the node's own clock, unless that has jumped. The node's timers keep to it at any drift.
+    #[inline]
+    pub fn steady_clock(&self) -> Option<Nanos> {
+        self.time.filter(|time| !time.has_jumped).map(|time| time.clock)
     }
 
     /// Sets the time of the current step. The engine calls this.

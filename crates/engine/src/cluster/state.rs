@@ -20,6 +20,7 @@ use std::hash::{Hash, Hasher};
 pub(crate) struct Slot {
     pub is_up: bool,
     pub clock: Clock,
+    pub clock_has_jumped: bool,
     pub surroundings: Surroundings,
     pub choices: Choices,
     /// The number of crashes so far. It identifies events that belong to an earlier run of the node.
@@ -63,6 +64,8 @@ pub(crate) struct Cluster {
     /// `None` unless the run tells its story.
     pub chronicle: Option<Box<Chronicle>>,
     pub now: Nanos,
+    /// How long the current event has waited in an inbox.
+    pub waited: Nanos,
     pub steps: u64,
     /// The node of the current step. Together with `running`, it determines who is responsible for a panic.
     pub actor: NodeId,
@@ -90,6 +93,7 @@ impl Cluster {
             surroundings: surroundings.clone(),
             is_up: false,
             clock: Clock::TRUE,
+            clock_has_jumped: false,
             choices,
             boot: 0,
             crash_point: None,
@@ -109,6 +113,7 @@ impl Cluster {
             recording,
             chronicle: None,
             now: Nanos::ZERO,
+            waited: Nanos::ZERO,
             steps: 0,
             actor: NodeId::new(0),
             last_delivery: (0, NodeId::new(0)),
@@ -153,7 +158,10 @@ impl Cluster {
     /// Returns the time of an event at this node, for the oracle.
     #[inline]
     pub fn time_at(&self, id: NodeId) -> Option<Time> {
-        (!self.is_timeless).then(|| Time::new(self.now, self.reads(id), self.clocks_differ_since.is_none()))
+        let mut time = Time::new(self.now, self.reads(id), self.clocks_differ_since.is_none());
+        time.has_jumped = !time.clocks_are_true && self.slots[id.index()].clock_has_jumped;
+        time.waited = self.waited;
+        (!self.is_timeless).then_some(time)
     }
 
     /// Describes what a running node is waiting for.
@@ -328,6 +336,7 @@ impl Cluster {
         let step = reads.0.wrapping_sub(slot.clock.read(self.now).0).cast_signed();
         slot.surroundings.clock_steps = slot.surroundings.clock_steps.wrapping_add(step);
         slot.clock = clock;
+        slot.clock_has_jumped |= step != 0;
         self.clocks_differ_since.get_or_insert(self.now);
 
         self.judge.digest.absorb(reads.0);

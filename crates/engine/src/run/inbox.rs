@@ -109,7 +109,9 @@ impl TimedRun<'_> {
         if self.world.transport.active_faults.paused(node).is_none() {
             if let Some((key, event)) = self.world.inboxes.nodes[node.index()].waiting.pop_front() {
                 self.hold_followers(&event);
+                self.world.cluster.waited = self.world.cluster.now - key.time();
                 self.dispatch_slow(key, event);
+                self.world.cluster.waited = Nanos::ZERO;
             }
             self.world.schedule_poll(node);
         }

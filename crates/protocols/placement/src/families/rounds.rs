@@ -5,7 +5,7 @@
 
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::evidence::{Evidence, evidence};
-use splitbrain_core::spec::oracle::CheckResults;
+use splitbrain_core::spec::oracle::{CheckResults, Time};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Pace {
@@ -29,7 +29,7 @@ impl Rounds {
         Rounds { nodes: vec![Pace::default(); nodes as usize], faults_have_ended: false }
     }
 
-    /// From now on, no survivor is paused or slow.
+    /// From now on, no survivor is paused or slow, and their clocks run at the true speed.
     pub fn end_faults(&mut self) {
         self.faults_have_ended = true;
     }
@@ -40,24 +40,24 @@ impl Rounds {
 
     /// Notes a fact that follows from a record.
     pub fn synced(&mut self, node: NodeId, results: &CheckResults) {
-        self.nodes[node.index()].synced = results.true_time();
+        self.nodes[node.index()].synced = results.time().map(|time| time.now);
     }
 
     /// Returns the time of the current fact, if it is prompt.
-    pub fn prompt(&mut self, node: NodeId, results: &CheckResults) -> Option<Nanos> {
-        let now = results.true_time()?;
-        let synced = *self.nodes[node.index()].synced.get_or_insert(now);
-        (now > synced).then_some(now)
+    pub fn prompt(&mut self, node: NodeId, results: &CheckResults) -> Option<Time> {
+        let time = results.time()?;
+        let synced = *self.nodes[node.index()].synced.get_or_insert(time.now);
+        (time.now > synced).then_some(time)
     }
 
-    /// Notes a round of gossip.
+    /// Notes a round of gossip. The time that its timer has waited behind messages is not the node's choice.
     pub fn round(&mut self, node: NodeId, results: &CheckResults) {
         let prompt = self.prompt(node, results);
         let pace = &mut self.nodes[node.index()];
-        if let Some((before, now)) = pace.round.zip(prompt) {
-            pace.longest = pace.longest.max(now - before);
+        if let Some((before, time)) = pace.round.zip(prompt) {
+            pace.longest = pace.longest.max(time.now.saturating_sub(before + time.waited));
         }
-        pace.round = results.true_time().filter(|_| self.faults_have_ended);
+        pace.round = results.time().filter(|_| self.faults_have_ended).map(|time| time.now);
     }
 
     /// Checks that the survivors have kept their interval since the faults.

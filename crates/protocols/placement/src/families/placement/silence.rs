@@ -21,7 +21,7 @@ pub(super) struct Times {
 struct Watcher {
     started: Nanos,
     rounds: u64,
-    /// For each node, a time at which it was still heard.
+    /// For each node, a time at which it was still heard, by the clock of the watcher.
     heard_at: SortedMap<NodeId, Nanos>,
     /// For each node, the round of its last heartbeat or membership change.
     heard_in: SortedMap<NodeId, u64>,
@@ -44,7 +44,7 @@ impl Silence {
     pub fn restarted(&mut self, node: NodeId, results: &CheckResults) {
         self.rounds.restarted(node);
         self.watchers[node.index()] =
-            Watcher { started: results.true_time().unwrap_or_default(), ..Watcher::default() };
+            Watcher { started: results.steady_clock().unwrap_or_default(), ..Watcher::default() };
     }
 
     /// Notes that a node has stored a membership change, which may start the timer for that member.
@@ -57,14 +57,14 @@ impl Silence {
     pub fn heard(&mut self, node: NodeId, about: NodeId, results: &CheckResults) {
         let watcher = &mut self.watchers[node.index()];
         watcher.heard_in.insert(about, watcher.rounds);
-        if let Some(now) = self.rounds.prompt(node, results) {
-            watcher.heard_at.insert(about, now);
+        if let Some(time) = self.rounds.prompt(node, results) {
+            watcher.heard_at.insert(about, time.clock);
         }
     }
 
     /// Checks that an eviction is not early.
     pub fn evicted(&self, node: NodeId, about: NodeId, times: Times, results: &mut CheckResults) {
-        let Some((now, patience)) = results.true_time().zip(times.evict_after) else { return };
+        let Some((now, patience)) = results.steady_clock().zip(times.evict_after) else { return };
         let watcher = &self.watchers[node.index()];
         let silent = now - watcher.heard_at.get(&about).copied().unwrap_or(watcher.started);
         results.require(place::TIMELY_EVICTION, silent >= patience, || {
@@ -89,7 +89,7 @@ impl Silence {
         watcher.rounds += 1;
 
         // A pause delays the rounds as much as the eviction, but a clock that jumps does not.
-        let Some(patience) = times.evict_after.filter(|_| results.true_time().is_some()) else { return };
+        let Some(patience) = times.evict_after.filter(|_| results.steady_clock().is_some()) else { return };
         let most = patience.0.div_ceil(times.gossip.0) + 1;
         for member in members().into_iter().filter(|member| *member != node) {
             let silent = watcher.rounds - watcher.heard_in.get(&member).copied().unwrap_or(0);

@@ -66,7 +66,7 @@ impl Timers {
 
     pub fn fact(&mut self, node: NodeId, fact: &StoreFact, config: &Value, results: &CheckResults) {
         // A clock that jumps can delay one timer and spare another.
-        if results.true_time().is_none() {
+        if results.steady_clock().is_none() {
             return self.crashed(node);
         }
 
