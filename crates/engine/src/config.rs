@@ -198,8 +198,8 @@ impl Default for DiskConfig {
 pub struct WorkloadConfig {
     /// The number of clients.
     pub clients: u32,
-    /// The maximum number of operations that all clients together start before the faults end. The default of
-    /// 1,000,000 only limits the memory, so clients work until the faults end.
+    /// The maximum number of operations that all clients together start before the faults end. Default: no limit.
+    #[serde(skip_serializing_if = "is_unlimited")]
     pub operations: u64,
     /// Whether each client stops after its first success. c1 begins at n1, c2 at n2, and so on. A fault that finds the
     /// clients idle makes them work until it has had an effect. An open load or a script replaces this.
@@ -254,6 +254,9 @@ pub struct WorkloadConfig {
 }
 
 impl WorkloadConfig {
+    /// The value of `operations` with which clients work until the faults end.
+    pub const UNLIMITED: u64 = u64::MAX;
+
     /// Returns whether operations arrive whatever has become of the earlier ones.
     #[inline]
     pub fn is_open(&self) -> bool {
@@ -281,6 +284,10 @@ fn one() -> u32 {
     1
 }
 
+fn is_unlimited(operations: &u64) -> bool {
+    *operations == WorkloadConfig::UNLIMITED
+}
+
 fn none(clients: &u32) -> bool {
     *clients == 0
 }
@@ -289,7 +296,7 @@ impl Default for WorkloadConfig {
     fn default() -> Self {
         WorkloadConfig {
             clients: 4,
-            operations: 1_000_000,
+            operations: WorkloadConfig::UNLIMITED,
             once: false,
             keys: 8,
             mix: BTreeMap::new(),

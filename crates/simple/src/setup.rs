@@ -129,7 +129,7 @@ impl Setup {
             "protocol": PROTOCOL,
             "nodes": self.nodes,
             // Few keys make clients meet, and pauses spread their operations over the faults.
-            "workload": { "keys": 2, "think": Span::new(Nanos::ZERO, timeout), "operations": 1_000_000 },
+            "workload": { "keys": 2, "think": Span::new(Nanos::ZERO, timeout) },
             // The time limit begins as soon as the faults end.
             "run": { "for": timeout.max(Nanos(1)) * 100, "after_faults": Nanos::ZERO, "events": events },
         });

@@ -8,6 +8,7 @@ use crate::text::vocabulary::{Vocabulary, check_in_words};
 use splitbrain_core::node::Harness;
 use splitbrain_core::programs::external::LogKind;
 use splitbrain_core::spec::family::Leadership;
+use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_explain::explanation::Explanation;
 use splitbrain_scenario::ScenarioFile;
@@ -20,6 +21,7 @@ pub fn size(file: &ScenarioFile, steps: u64) -> String {
     let clients = u64::from(file.workload.clients);
     let operations = match &file.workload.script {
         Some(script) => count(script.len() as u64, "operation"),
+        None if file.workload.operations == WorkloadConfig::UNLIMITED => "operations until the faults end".to_owned(),
         None => format!("up to {} until the faults end", count(file.workload.operations, "operation")),
     };
     let parts = match file.schedule {

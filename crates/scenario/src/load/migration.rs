@@ -3,6 +3,7 @@
 use crate::file::scenario_file::ScenarioFile;
 use crate::file::stamp::WrittenBy;
 use crate::load::scenario::Scenario;
+use splitbrain_engine::config::WorkloadConfig;
 
 /// The version of the schedules that do not name one.
 const UNNAMED_VERSION: &str = "0.1.0 (47a0bbad or earlier)";
@@ -27,6 +28,14 @@ pub(super) fn convert_writer(file: &mut ScenarioFile) {
         file.written_by = Some(writer);
     } else if file.schedule.is_some() && OPENINGS.iter().any(|opening| file.about.starts_with(opening)) {
         file.written_by = Some(WrittenBy { version: UNNAMED_VERSION.to_owned(), command: None });
+    }
+}
+
+/// Up to 077ffa20, a schedule could state the default workload, which had a limit on its operations.
+pub(super) fn convert_workload(file: &mut ScenarioFile) {
+    let former = WorkloadConfig { operations: 1_000_000, ..WorkloadConfig::default() };
+    if file.schedule.is_some() && file.workload == former {
+        file.workload = WorkloadConfig::default();
     }
 }
 

@@ -32,6 +32,7 @@ impl Scenario {
         let unresolved = Unresolved { faults: parts.part("faults"), read_early: Vec::new(), strays, workload };
         let mut file = parts.file();
         migration::convert_writer(&mut file);
+        migration::convert_workload(&mut file);
 
         // A bad entry has been removed, and so leaves a gap in its table.
         let Parts { mut problems, mut broken, .. } = parts;

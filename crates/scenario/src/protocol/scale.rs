@@ -1,6 +1,7 @@
 //! How large and how harsh the variants of a swarm are, by what the nodes run.
 
 use splitbrain_core::node::Nanos;
+use splitbrain_engine::config::WorkloadConfig;
 
 pub struct Scale {
     /// The lengths of a run, in base timeouts.
@@ -34,7 +35,7 @@ pub const MODELS: Scale = Scale {
     clients: &[4, 8, 1, 2, 12],
     think: |drawn, _| drawn,
     // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
-    operations: |_, _| 1_000_000,
+    operations: |_, _| WorkloadConfig::UNLIMITED,
     operations_in_walks: &[],
     varies_cluster: true,
     strains_clients: true,
@@ -52,7 +53,7 @@ pub const PROGRAMS: Scale =
 /// A sketch seldom forgets a request, and its properties look at them all. So quick clients stop early.
 pub const DESIGNS: Scale = Scale {
     think: MODELS.think,
-    operations: |think, timeout| if think > timeout * 3 { 1_000_000 } else { 60 },
+    operations: |think, timeout| if think > timeout * 3 { WorkloadConfig::UNLIMITED } else { 60 },
     operations_in_walks: &[3, 10, 30],
     ..PROGRAMS
 };

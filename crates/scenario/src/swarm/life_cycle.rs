@@ -9,6 +9,7 @@ use crate::swarm::{Draws, Swarm, merge};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Feature, Nanos, Span};
+use splitbrain_engine::config::WorkloadConfig;
 
 /// Most walks last longer than so many times their pace.
 const WALK_LENGTH: u64 = 12;
@@ -81,7 +82,7 @@ impl Swarm {
     /// it.
     pub(super) fn keep_clients_busy(&self, draws: &Draws, scenario: &mut Value) -> Option<()> {
         if self.has_plan(DEAD_NODE) && !self.plain.harness().has_local_clients && draws.of("busy").below(2) == 0 {
-            let workload = json!({ "clients": 16, "think": "0s", "operations": 1_000_000 });
+            let workload = json!({ "clients": 16, "think": "0s", "operations": WorkloadConfig::UNLIMITED });
             merge(scenario["workload"].as_object_mut()?, workload.as_object()?, true);
         }
         Some(())
