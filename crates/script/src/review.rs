@@ -111,6 +111,12 @@ impl Watcher for Program {
         }
         self.script.review_fields(usage, &all, nodes).slips
     }
+
+    fn begin_run(&self) {}
+
+    fn slips_of_run(&self, _: u32) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 fn advice(name: &str) -> String {

@@ -17,6 +17,8 @@ pub type Usage = BTreeSet<Use>;
 pub enum Use {
     /// The function with this index has run. A property counts only if it has read a field, or needs none.
     Ran(usize),
+    /// The handler with this index has changed its state, or has sent, set or saved something.
+    Acted(usize),
     /// A read has found its field. Only the reads of a suspect field have a site.
     Found { owner: String, field: String, site: Option<Site> },
     /// A read has not found its field.
@@ -58,6 +60,10 @@ pub trait Watcher: Send + Sync + RefUnwindSafe {
     fn review(&self, usage: &Usage, nodes: u32) -> Review;
     /// Returns only the [`Review::slips`], because a few runs need not reach every handler.
     fn slips(&self, usage: &Usage, nodes: u32) -> Vec<String>;
+    /// Begins to watch one run on this thread.
+    fn begin_run(&self);
+    /// Returns the slips that this run proves by itself. That takes no further run.
+    fn slips_of_run(&self, nodes: u32) -> Vec<String>;
 }
 
 /// A watcher as a part of a description. It makes no difference to a run, so all are equal.

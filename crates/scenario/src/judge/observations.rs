@@ -127,6 +127,8 @@ pub struct Observations {
     pub inputs: Inputs,
     /// The packets of servers, in the order of their times.
     pub packets: Vec<Captured>,
+    /// The slips of a script that this run proves. With any, the run shows nothing.
+    pub slips: Vec<String>,
 }
 
 /// The sign that a protocol has changed since a schedule was written.

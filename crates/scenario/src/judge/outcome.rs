@@ -35,6 +35,12 @@ impl Finished {
         !matches!(self.summary.ending, Ending::Violated(_))
     }
 
+    /// Returns a slip of its script, unless the run has violated a check in spite of it.
+    pub fn proven_slip(&self) -> Option<&str> {
+        let is_unsafe = matches!(self.summary.ending, Ending::Violated(_)) && !self.is_only_late();
+        self.observations.slips.first().filter(|_| !is_unsafe).map(String::as_str)
+    }
+
     /// Returns whether the run has reached its end, and has violated nothing but a time limit.
     pub fn is_only_late(&self) -> bool {
         matches!(&self.summary.ending, Ending::Violated(violation) if self.summary.late.contains(violation))

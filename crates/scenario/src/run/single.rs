@@ -54,6 +54,8 @@ impl Prepared {
             inspection: options.inspection.clone(),
             ..Monitor::default()
         });
+        let watch = self.harness().design.and_then(|design| design.watch);
+        watch.iter().for_each(|watch| watch.0.begin_run());
         let (outcome, places) = monitor.settle(|| {
             monitor.inputs.replace(options.inputs.then(Default::default));
             monitor.work.set(0);
@@ -72,6 +74,12 @@ impl Prepared {
         });
 
         let mut run = self.with_limits(self.judged(outcome));
+        run.observations.slips = watch.map(|watch| watch.0.slips_of_run(self.scenario.file.nodes)).unwrap_or_default();
+        // A slip can hide a violation, but takes nothing from one that has happened as expected.
+        let is_clean = run.summary.ending == Ending::Completed && run.verdict.kind == VerdictKind::Pass;
+        if is_clean && !run.observations.slips.is_empty() {
+            run.verdict = Verdict { kind: VerdictKind::Vacuous, reasons: run.observations.slips.clone(), unmet: None };
+        }
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
         run.observations.cold_starts = monitor.cold_starts.take();
