@@ -108,6 +108,8 @@ pub struct ProfiledRun {
     pub violates: Option<&'static str>,
     /// Whether the run or one of its checks reached a limit.
     pub is_undecided: bool,
+    /// A slip of its script, with which it shows nothing.
+    pub slip: Option<String>,
     /// Whether a fault has changed anything.
     pub is_affected: bool,
     latencies: Latencies,
@@ -357,6 +359,7 @@ impl Profile {
             Sample::Nothing => Latencies::default(),
             _ => finished.observations.requests.latencies(),
         };
-        ProfiledRun { seed, samples, violates, is_undecided, is_affected, latencies }
+        let slip = finished.proven_slip().map(str::to_owned);
+        ProfiledRun { seed, samples, violates, is_undecided, slip, is_affected, latencies }
     }
 }

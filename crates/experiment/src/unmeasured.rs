@@ -15,6 +15,8 @@ pub enum Unmeasured {
     Wrong(String),
     /// The same for a run that has violated nothing, but has no result.
     Undecided(String),
+    /// The same for a run whose script has a slip.
+    Vacuous(String),
     /// A file could not be written, or another operation of the system failed.
     Failed(String),
 }
@@ -25,11 +27,15 @@ impl Unmeasured {
         match self {
             Unmeasured::Wrong(why) => Some((VerdictKind::Violated, why)),
             Unmeasured::Undecided(why) => Some((VerdictKind::Undecided, why)),
+            Unmeasured::Vacuous(why) => Some((VerdictKind::Vacuous, why)),
             Unmeasured::Interrupted(..) | Unmeasured::Failed(_) => None,
         }
     }
 
     pub(crate) fn stopped_by(verdict: VerdictKind, why: String) -> Self {
+        if verdict == VerdictKind::Vacuous {
+            return Unmeasured::Vacuous(why);
+        }
         if verdict == VerdictKind::Undecided { Unmeasured::Undecided(why) } else { Unmeasured::Wrong(why) }
     }
 }
@@ -41,6 +47,10 @@ pub(crate) fn check(experiment: &Experiment, point: &Point, finished: &Finished,
 
     if let Some(fact) = forbidden_fact(&finished.summary, &point.ready.scenario().file.expect) {
         return wrong(format!("{fact} has occurred, which `expect.at-most` rules out"));
+    }
+
+    if let Some(slip) = finished.proven_slip() {
+        return Err(Unmeasured::Vacuous(slip.to_owned()));
     }
 
     let metrics = || experiment.plots().map(|plot| &plot.file.metric);

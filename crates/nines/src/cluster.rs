@@ -31,6 +31,8 @@ pub enum Stop {
     Violated(String, Box<ScenarioFile>),
     /// This run has ended before its requests, or the cluster does not recover from it.
     Undecided(String, Box<ScenarioFile>),
+    /// This run proves a slip of its script.
+    Vacuous(String, Box<ScenarioFile>),
 }
 
 /// The input of a run.
@@ -226,6 +228,10 @@ impl Cluster {
         let finished = ready.run(file.seeds_to_run().first, options);
         if interrupt::is_set() {
             return Err(Stop::Interrupted);
+        }
+
+        if let Some(slip) = finished.proven_slip() {
+            return Err(Stop::Vacuous(slip.to_owned(), Box::new(file.clone())));
         }
 
         let (summary, mut observations) = (finished.summary, finished.observations);

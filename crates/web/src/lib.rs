@@ -182,7 +182,9 @@ pub fn chart(scenario: &str, origin: &str, keys: &str) -> Result<String, String>
     let progress = |done, all| on_progress(done as f64, all as f64);
     let measured = match measure(&experiment, &mut Checkpoint::disabled(), 1, progress) {
         Ok(measured) => measured,
-        Err(Unmeasured::Wrong(why) | Unmeasured::Undecided(why) | Unmeasured::Failed(why)) => return Err(why),
+        Err(
+            Unmeasured::Wrong(why) | Unmeasured::Undecided(why) | Unmeasured::Vacuous(why) | Unmeasured::Failed(why),
+        ) => return Err(why),
         Err(Unmeasured::Interrupted(..)) => unreachable!("nothing sets the flag"),
     };
 

@@ -100,7 +100,7 @@ fn draw_all(
                 return Ok(EXIT_CODE);
             }
             Err(Unmeasured::Failed(why)) => return Err(Failure::Bad(why)),
-            Err(stop @ (Unmeasured::Wrong(_) | Unmeasured::Undecided(_))) => {
+            Err(stop @ (Unmeasured::Wrong(_) | Unmeasured::Undecided(_) | Unmeasured::Vacuous(_))) => {
                 let (verdict, why) = stop.of_run().expect("a run has stopped the chart");
                 say(&format!("error: {}: {why}", experiment.origin));
                 write_failed_run(failed, &chart.failed)?;

@@ -127,9 +127,12 @@ fn test(
                     let evidence = worst.map(of_law).unwrap_or_default();
                     Tested { side, confirmed: worst.as_ref().is_some_and(holds), evidence, command }
                 }
-                Err(Unmeasured::Wrong(why) | Unmeasured::Undecided(why) | Unmeasured::Failed(why)) => {
-                    unconfirmed(why, command)
-                }
+                Err(
+                    Unmeasured::Wrong(why)
+                    | Unmeasured::Undecided(why)
+                    | Unmeasured::Vacuous(why)
+                    | Unmeasured::Failed(why),
+                ) => unconfirmed(why, command),
                 Err(Unmeasured::Interrupted(..)) => unconfirmed("interrupted", command),
             }
         }

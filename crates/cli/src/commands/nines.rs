@@ -101,6 +101,7 @@ fn stopped(name: &str, stop: Stop, folder: &Path, (finished, all): (usize, usize
             return Ok(EXIT_CODE);
         }
         Stop::Violated(why, file) => (VerdictKind::Violated, why, file),
+        Stop::Vacuous(why, file) => (VerdictKind::Vacuous, why, file),
         Stop::Undecided(why, file) => (VerdictKind::Undecided, why, file),
     };
     say(&format!("error: {name}: {why}"));

@@ -44,7 +44,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
             say(&format!("interrupted: {done} of {all} points are measured; nothing is written"));
             return Ok(EXIT_CODE);
         }
-        Err(Unmeasured::Failed(why) | Unmeasured::Wrong(why) | Unmeasured::Undecided(why)) => {
+        Err(
+            Unmeasured::Failed(why) | Unmeasured::Wrong(why) | Unmeasured::Undecided(why) | Unmeasured::Vacuous(why),
+        ) => {
             return Err(Failure::Bad(why));
         }
     }
@@ -63,7 +65,14 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
         print(&profiled::text(&profile, &written[..1]))?;
         print(&Sheet::line("", "next to it are its pictures as SVG and PNG, and its numbers as CSV\n"))?;
     }
+    if let Some(slip) = slip(&profile) {
+        say(&format!("vacuous: {slip}"));
+    }
     Ok(verdict(&profile).exit_code())
+}
+
+fn slip(profile: &Profile) -> Option<&str> {
+    profile.points.iter().flat_map(|point| &point.runs).find_map(|run| run.slip.as_deref())
 }
 
 fn claim_files(folder: &Path) -> Result<Vec<Destination>, Failure> {
@@ -84,7 +93,7 @@ fn verdict(profile: &Profile) -> VerdictKind {
         VerdictKind::Violated
     } else if profile.points.iter().flat_map(|point| &point.runs).any(|run| run.is_undecided) {
         VerdictKind::Undecided
-    } else if healthy.any(|point| point.estimate(Gauge::Availability).is_none()) {
+    } else if slip(profile).is_some() || healthy.any(|point| point.estimate(Gauge::Availability).is_none()) {
         VerdictKind::Vacuous
     } else {
         VerdictKind::Pass

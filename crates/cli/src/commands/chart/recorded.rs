@@ -64,7 +64,7 @@ pub(super) fn shard(inputs: &[Input], session: &mut Session, jobs: usize, quiet:
             Ok(()) => {}
             Err(Unmeasured::Interrupted(..)) => break,
             Err(Unmeasured::Failed(why)) => return Err(Failure::Bad(why)),
-            Err(stop @ (Unmeasured::Wrong(_) | Unmeasured::Undecided(_))) => {
+            Err(stop @ (Unmeasured::Wrong(_) | Unmeasured::Undecided(_) | Unmeasured::Vacuous(_))) => {
                 let (verdict, why) = stop.of_run().expect("a run has stopped the chart");
                 verdicts.push(verdict);
                 seen.push(Seen { what: format!("{}: {why}", input.experiment.id), seeds: 1, repeat: None })

@@ -85,6 +85,7 @@ pub fn judge(
             (Answer::StillFails, "still fails", vec![evidence, in_run(found, stored)])
         }
         (None, _) if interrupt::is_set() => cannot_tell([INTERRUPTED.to_owned(), effort(&findings)]),
+        (None, _) if let Some(slip) = run.proven_slip() => cannot_tell([slip.to_owned()]),
         (None, Some(doubt)) => cannot_tell([doubt, effort(&findings)]),
         // It leaves nothing to chance.
         (None, None) if is_schedule => (Answer::Fixed, "no longer fails", vec![effort(&findings)]),
