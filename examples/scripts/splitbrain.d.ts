@@ -44,7 +44,7 @@ interface Protocol extends Handlers {
   constraint?(node: State): boolean;
   /** The faults that the protocol is not meant to survive. Searches leave them out. */
   assumes?: ("no-crashes" | "no-loss" | "no-duplicates" | "timing" | "ordered-links")[];
-  /** The fields that need not exist or be read, and the handlers that need not run. Others make a search vacuous. */
+  /** The fields that need not exist or be read, and the handlers that need not run or act. Others are slips. */
   optional?: string[];
   /** The defaults of `cx.settings`. A scenario can replace them in its `config`. */
   settings?: Record<string, unknown>;

@@ -15,7 +15,7 @@ protocol({{
       {body}
     }},
   }},
-  messages: {{ Ping(node, message) {{ node.got = message; }} }},
+  messages: {{ Ping(node, message) {{ node.got = message; }} }}, optional: ['Ping'],
   always: {{ fine: (nodes) => true }},
 }});
 "
@@ -23,7 +23,7 @@ protocol({{
 }
 
 #[track_caller]
-fn expect(name: &str, script: &str, code: i32, parts: &[&str]) {
+pub fn expect(name: &str, script: &str, code: i32, parts: &[&str]) {
     let folder = folder(&format!("bad-script-{name}"));
     std::fs::write(folder.join("s.js"), script).unwrap();
     let text = expect_in(&folder, "run s.js", code, "");
@@ -94,9 +94,9 @@ fn a_mistake_in_a_property_that_waits_is_no_stall() {
 }
 
 #[test]
-fn a_field_that_nothing_defines_gets_a_warning() {
+fn a_field_that_nothing_defines_makes_a_run_vacuous() {
     let property = with("", "").replace("=> true", "=> nodes.every((node) => node.lists !== 7)");
-    expect("slip", &property, 0, &["warning: s.js:12: `lists` is read, but no `node` has it; did you mean `list`?"]);
+    expect("slip", &property, 5, &["s.js:12: `lists` is read, but no `node` has it; did you mean `list`?"]);
     expect("method", &with("", "cx.brodcast('Ping');"), 1, &["did you mean `broadcast`?"]);
     expect("helper", &with("const ping = (cx) => cx.id;", "ping(_);"), 1, &["s.js:1:", "(called from line 8)"]);
 }
@@ -130,7 +130,7 @@ fn ordinary_javascript_just_works() {
         const must = (isTrue) => { if (!isTrue) throw new Error('no'); };
         if (node.n === 1) {
           const order = { paid: false };
-          Object.assign(node, { order, queue: [order], votes: new Set([1]), map: new Map([[[1], { a: NaN }]]) });
+          Object.assign(node, { order, queue: [order], votes: new Set([1]), map: new Map([[[1], { a: 1 / 0 }]]) });
           Object.assign(node, { sparse: [], none: undefined, words: { constructor: 1, 'é ': '\\u{1F600}' } });
           Object.assign(node, { zero: -0, fixed: FIXED });
           node.sparse[2] = SIZE;
@@ -138,7 +138,7 @@ fn ordinary_javascript_just_works() {
         } else {
           node.queue[0].paid = true;
           node.fixed.list.push(1);
-          must(node.order.paid && node.votes.has(1) && Number.isNaN([...node.map.values()][0].a));
+          must(node.order.paid && node.votes.has(1) && [...node.map.values()][0].a === Infinity);
           must(Object.is(node.zero, -0) && !(0 in node.sparse) && node.sparse[2] === 3 && 'none' in node);
           must(node.words.constructor === 1 && node.words.toString === 2 && FIXED.list.length === 0);
           must(Date.now() === Math.floor(cx.now()) && cx.now() > 100 && Math.random() !== Math.random());

@@ -83,9 +83,9 @@ fn a_property_that_loops_only_in_some_states_fails_only_there() {
 
 #[test]
 fn an_endless_constraint_ends_only_the_exhaustive_search() {
-    // The unknown field makes `run` search for misspelt names.
-    let script = with("", "if (node.unknown) return;").replace("nodes: 2,", "nodes: 2, constraint() { for (;;); },");
-    expect_in(&saved(&script), "run s.js", 0, "pass");
+    // The missing field makes `sweep` search for misspelt names.
+    let script = with("", "if (node.got) return;").replace("nodes: 2,", "nodes: 2, constraint() { for (;;); },");
+    expect_in(&saved(&script), "sweep s.js --seeds 0..1", 0, "pass");
     expect_in(&saved(&script), "explore s.js --out found.json", 1, LOOP);
 }
 

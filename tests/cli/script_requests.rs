@@ -105,6 +105,8 @@ fn a_shrunk_stall_repeats_and_keeps_the_requests_that_a_repair_needs() {
 
     let repaired = queue.replace("cx.setTimer('expire', 1000, request.number);", "");
     write(folder.join("s.js"), format!("protocol({{ {repaired} }});")).unwrap();
+    expect_in(&folder, "replay 0.json", 4, "the handler `expire` never runs");
+    write(folder.join("s.js"), format!("protocol({{ {repaired} optional: ['expire'] }});")).unwrap();
     expect_in(&folder, "replay 0.json", 0, "no longer fails");
 
     write(folder.join("s.js"), format!("protocol({{ {} }});", queue.replace("1000", "900"))).unwrap();

@@ -44,7 +44,7 @@ fn changed(name: &str, changes: &[[&str; 2]]) -> PathBuf {
 }
 
 /// A name, the slip, and what the result must say.
-const SLIPS: [(&str, &[[&str; 2]], &str); 21] = [
+const SLIPS: [(&str, &[[&str; 2]], &str); 33] = [
     ("dropped", &[["n.role", "n"]], "s.js:21: `one leader` takes the nodes, but reads no field"),
     ("dot", &[["n.role", "n.rolle"]], "s.js:21: `rolle` is read, but no `node` has it; did you mean `role`?"),
     ("pattern", &[["(n) => n.role", "({ rolle }) => rolle"]], "s.js:21: `rolle` is read"),
@@ -78,7 +78,96 @@ const SLIPS: [(&str, &[[&str; 2]], &str); 21] = [
     ("arrow", &[["n.role === \"leader\"", "{ n.role === 'leader'; }"]], "s.js:21: the callback of `filter` has braces"),
     ("function", &[["(n) => n.role === \"leader\"", "function (n) { n.role === 'leader'; }"]], "but no `return`"),
     ("handler", &[["cx.send(", "if (m.term > 1) cx.send("]], "s.js:16: the handler `Vote` never runs"),
+    ("unsent", &[["cx.send(cx.from, \"Vote\", { term: m.term })", "node.term = m.term"]], "`Vote` never runs, because"),
+    ("parameter", &[[LEADS, "node = { ...node, role: 'leader' }"]], "s.js:18: `Vote` assigns to `node`, which has no"),
+    ("copy", &[[COUNTS, "[]"], [LEADS, "{ const next = { ...node }; next.role = 'leader'; }"]], NO_EFFECT),
+    ("content", &[[COUNTS, "node.votes.concat(cx.from)"], [LEADS, "m.role = 'leader'"]], NO_EFFECT),
+    ("equality", &[[COUNTS, "[]"], [LEADS, "node.role === 'leader'"]], NO_EFFECT),
+    ("returned", &[[COUNTS, "[]"], [LEADS, "return { role: 'leader' }"]], NO_EFFECT),
+    ("variable", &[[COUNTS, "[]"], [LEADS, "{ let { role } = node; role = 'leader'; }"]], NO_EFFECT),
+    (
+        "helper",
+        &[[COUNTS, "lead(node)"], [LEADS, ";"], ["protocol({", "function lead(it) { it = { ...it }; } protocol({"]],
+        NO_EFFECT,
+    ),
+    ("guard", &[["m.term === node.term", "m.term > 1"]], NO_EFFECT),
+    ("identical", &[["votes.length >= 1", "votes === 1"]], "s.js:18: `votes` gives an object, which never equals"),
+    ("different", &[[".length <= 1", " !== 2"]], "s.js:21: `filter` gives an object"),
+    ("count", &[["node.votes.length >= 1", "cx.peers.length === new Set(node.votes)"]], "s.js:18: `Set` gives an"),
 ];
+
+const COUNTS: &str = "node.votes.push(cx.from)";
+const LEADS: &str = "node.role = \"leader\"";
+const NO_EFFECT: &str = "s.js:16: the handler `Vote` never changes the state or uses `cx`";
+
+/// The slips that a rare run could clear, for all that a single one knows.
+const ONLY_SUSPECTS: [&str; 2] = ["handler", "guard"];
+
+#[test]
+fn a_single_run_proves_a_slip() {
+    for (name, slip, message) in SLIPS.iter().filter(|(name, ..)| !ONLY_SUSPECTS.contains(name)) {
+        expect_in(&changed(&format!("run-{name}"), slip), "run s.js", 5, message);
+    }
+}
+
+#[test]
+fn a_sweep_probes_its_suspects() {
+    let (name, slip, message) = SLIPS.iter().find(|(name, ..)| *name == "guard").unwrap();
+    expect_in(&changed(name, slip), "sweep s.js --seeds 0..2", 5, message);
+}
+
+#[test]
+#[ignore = "core: `.ci/run core` runs it"]
+fn no_measurement_passes_with_a_slip() {
+    let serves = ["  always", "  requests: { ask: (node, request, cx) => cx.reply(request) }, always"];
+    let (_, slip, message) = SLIPS[1];
+    let folder = changed("measured", &[slip[0], serves]);
+    for command in [
+        "trace s.js",
+        "chart s.js --vary loss=0,0.1 --measure availability --seeds 0..1 --scale 1",
+        "profile s.js --seeds 0..1 --scale 1",
+        "nines s.js --mtbf 30d --mttr 1h",
+    ] {
+        expect_in(&folder, command, 5, message);
+    }
+}
+
+#[test]
+fn a_slip_does_not_fix_a_failure() {
+    let folder = changed("fix", &[]);
+    expect_in(&folder, "hunt s.js --failures found --no-shrink", 1, "one leader");
+    write(folder.join("s.js"), TWO_LEADERS.replace("n.role", "n.rolle")).unwrap();
+    expect_in(&folder, "replay found --search 3", 4, "`rolle` is read");
+}
+
+#[test]
+fn what_only_looks_like_a_slip_passes() {
+    const CHECKS: &str = "function must(is) { if (!is) throw new Error('no'); } protocol({";
+    const BODY: &str = "if (m.term === node.term";
+    let heard = |code| [["    Ask(", code], [BODY, "cx.broadcast('Heard', { term: 1 }); if (m.term === node.term"]];
+    let before = |code| [[BODY, code]];
+    let cases: [&[[&str; 2]]; 14] = [
+        &heard("Heard() {},\nAsk("),
+        &heard("Heard: () => null,\nAsk("),
+        &heard("Heard(node, m) { if (m.term > 1) throw new Error('no'); },\nAsk("),
+        &[&heard("Heard(node, m) { must(m.term === 1); },\nAsk(")[..], &[["protocol({", CHECKS]]].concat(),
+        &heard("Heard(node, m) { node.role = node.role; },\nAsk("),
+        &heard("Heard(node) { ++node.term; },\nAsk("),
+        &heard("Heard({ votes }) { [votes[0]] = ['n1']; },\nAsk("),
+        &heard("Heard(node, m) { for (const m of [node]) m.term += 1; },\nAsk("),
+        &heard("Heard(node) { node = node.votes; node.length = 0; node.push('n1'); },\nAsk("),
+        &[["\"Vote\"", "'Vo' + 'te'"]],
+        &before("node.first ??= cx.from; if (m.term === node.term"),
+        &before("if (!node.wasAsked) node['was' + 'Asked'] = true; if (m.term === node.term"),
+        &before("const some = node.votes.filter((id) => id).length; if (some !== 9 && m.term === node.term"),
+        &before("console.log('votes: ' + node.votes, `${m}`); if (m.term === node.term"),
+    ];
+    for (number, changes) in cases.into_iter().enumerate() {
+        let folder = changed(&format!("alike-{number}"), &[&[REPAIR], changes].concat());
+        expect_in(&folder, "run s.js", 0, "verdict    pass");
+        expect_in(&folder, "sweep s.js --seeds 0..2", 0, "verdict    pass");
+    }
+}
 
 #[test]
 fn a_slip_makes_a_hunt_vacuous() {
@@ -99,9 +188,9 @@ fn every_command_reports_every_kind_of_slip() {
     });
 
     let (_, slip, message) = SLIPS[0];
-    let folder = changed("warnings", slip);
+    let folder = changed("sweeps", slip);
     for command in ["run s.js", "sweep s.js --seeds 0..3", "sweep s.js --swarm --seeds 0..3"] {
-        expect_in(&folder, command, 0, &format!("warning: {message}"));
+        expect_in(&folder, command, 5, message);
     }
     for shard in ["1/2", "2/2"] {
         expect_in(&folder, &format!("hunt s.js --seeds 0..4 --results parts --shard {shard}"), 0, "");

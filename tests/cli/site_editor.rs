@@ -97,7 +97,8 @@ fn the_editor_marks_a_slip_and_opens_a_shrunk_file() {
     assert!(tab.text("#status").starts_with("Branch 1"), "{}", tab.text("#status"));
 
     let script = |code: &str| {
-        crate::bad_scripts::with("", code).replace("  messages: { Ping(node, message) { node.got = message; } },\n", "")
+        crate::bad_scripts::with("", code)
+            .replace("  messages: { Ping(node, message) { node.got = message; } }, optional: ['Ping'],\n", "")
     };
     tab.run_edited(&script("node.n = ;"));
     assert_eq!(tab.marked_lines(), ["      node.n = ;"]);

@@ -82,6 +82,10 @@ impl Actor for Scripted {
 }
 
 impl Scripted {
+    pub fn state(&self) -> &Snapshot {
+        &self.state
+    }
+
     pub fn data(&self) -> &Data {
         &self.state.data
     }
@@ -190,10 +194,10 @@ fn run(
 }
 
 fn carry_out(effect: Effect, cx: &mut Cx<Scripted>) {
-    let result = |data: Data| Scripted { role: None, state: data.into() };
+    let result = |state: Snapshot| Scripted { role: None, state };
     match &effect {
         Effect::Read { request, value } => {
-            cx.note_result(*request, || result(value.map_or(Data::Null, |value| Data::number(value as f64))));
+            cx.note_result(*request, || result(value.map_or(Data::Null, |value| Data::number(value as f64)).into()));
         }
         Effect::Answer { request, result: data } => cx.note_result(*request, || result(data.clone())),
         _ => {}
@@ -209,8 +213,8 @@ fn carry_out(effect: Effect, cx: &mut Cx<Scripted>) {
         Effect::Save(state) => cx.save(&Scripted { role: cx.role(), state }),
         Effect::Read { request, value } => cx.reply(request, Reply::Value(value.map(Element).into_iter().collect())),
         Effect::Written { request } => cx.reply(request, Reply::Written),
-        Effect::Answer { request, result: Data::Undefined } => cx.answer(request, "ok"),
-        Effect::Answer { request, result } => cx.answer(request, format_args!("{result:?}")),
+        Effect::Answer { request, result: Snapshot { data: Data::Undefined, .. } } => cx.answer(request, "ok"),
+        Effect::Answer { request, result } => cx.answer(request, format_args!("{:?}", result.data)),
         Effect::Refuse { request } => cx.refuse(request),
         Effect::Redirect { request, to } => cx.redirect(request, to),
         Effect::Log(text) => cx.log(|| text),

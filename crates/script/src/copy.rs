@@ -1,10 +1,10 @@
 //! Copies a value out of the interpreter, or says why that is impossible. Of a view, it copies only what was touched.
 
-use crate::data::{Aliases, Collection, Data, Keys, Kind, Slot, Snapshot};
+use crate::data::{Aliases, Collection, Data, Keys, Kind, Name, Slot, Snapshot, Traits};
 use crate::record::Owner;
-use crate::shared::Shared;
+use crate::shared::{Mark, Shared};
 use crate::view::View;
-use rquickjs::{Array, Atom, Class, Exception, Object, Type, Value};
+use rquickjs::{Array, Atom, Class, Exception, Filter, Object, Type, Value};
 use splitbrain_core::compact::Lookup;
 use std::rc::Rc;
 
@@ -22,6 +22,8 @@ enum Obstacle {
         path: Vec<String>,
     },
     TooLarge,
+    /// The global object with this name is compared with others.
+    Compared(String),
 }
 
 impl From<rquickjs::Error> for Obstacle {
@@ -64,6 +66,10 @@ pub(crate) fn copy<'js>(
         Ok(data) => return Ok(Snapshot { data, aliases: copier.aliases.map(Rc::new) }),
         Err(Obstacle::Thrown(error)) => return Err(error),
         Err(Obstacle::TooLarge) => format!("`{name}` has more than {VALUES_MAX} values: remove what is finished"),
+        Err(Obstacle::Compared(global)) => format!(
+            "`{name}` gets a copy of the global `{global}`, which is not the same object in a comparison: use a string \
+             or null"
+        ),
         Err(Obstacle::Unfit { found, path }) => format!(
             "`{name}{}` cannot be copied: found {found}, expected a number, a string, a boolean, null, or an array, a \
              plain object, a Set or a Map of these",
@@ -77,7 +83,7 @@ pub(crate) fn copy<'js>(
 pub(crate) fn copy_key(key: Value) -> rquickjs::Result<Option<Data>> {
     let ctx = key.ctx().clone();
     // A set does not tell 0 from -0.
-    let number = key.as_number().map(|number| Data::number(number + 0.0));
+    let number = key.as_number().filter(|number| !number.is_nan()).map(|number| Data::number(number + 0.0));
     let key = number.or_else(|| (!key.is_object()).then(|| primitive(key, &Data::Undefined).ok())?);
     Shared::of(&ctx).pass(key.as_ref().map_or(0, |key| key.totals().size))?;
     Ok(key)
@@ -142,6 +148,15 @@ impl<'js> Copier<'_, 'js> {
         if self.depth == DEPTH_MAX {
             return Err(Obstacle::too_deep());
         }
+        if let Some((_, name)) = self.shared.compared.borrow().iter().find(|(global, _)| *global == value) {
+            return Err(Obstacle::Compared(name.clone()));
+        }
+        let is_frozen = match self.shared.marks.borrow().get(&value) {
+            Some(Mark::AlteredBy(function)) => return Err(Obstacle::unfit(format!("an object after `{function}`"))),
+            Some(Mark::Frozen) => true,
+            None => false,
+        };
+
         let (index, parent) = (self.objects.len(), self.parent);
         self.numbers.insert(value.clone(), index);
         self.objects.push(Met { parent, slot, data: None, alias: None });
@@ -150,6 +165,7 @@ impl<'js> Copier<'_, 'js> {
         let data = self.object(value, like.as_collection(), owner)?;
         (self.parent, self.depth) = (parent, self.depth - 1);
 
+        let data = if is_frozen { data.frozen() } else { data };
         let data = if data == *like { like.clone() } else { data };
         Ok(self.objects[index].data.insert(data).clone())
     }
@@ -180,7 +196,7 @@ impl<'js> Copier<'_, 'js> {
         if let Some(long_array) = value.as_proxy() {
             return match long_array.handler()?.get("view")? {
                 Some(view) => self.view(&view, owner),
-                None => self.array(&long_array.target()?, like, owner),
+                None => self.object(long_array.target()?.into_value(), like, owner),
             };
         }
         if let Some(object) = value.as_object() {
@@ -188,8 +204,8 @@ impl<'js> Copier<'_, 'js> {
                 return self.view(view, owner);
             }
             let prototype = object.get_prototype();
-            if prototype.as_ref().is_none_or(|prototype| *prototype == self.shared.plain) {
-                return self.fields(object, like, owner);
+            if !object.is_array() && prototype.as_ref().is_none_or(|prototype| *prototype == self.shared.plain) {
+                return self.fields(object, Traits { is_bare: prototype.is_none(), is_frozen: false }, like, owner);
             }
             if object.is_array() && prototype == self.shared.array {
                 return self.array(object, like, owner);
@@ -212,10 +228,14 @@ impl<'js> Copier<'_, 'js> {
         // A getter in one of its parts may use the view, so it must not stay borrowed.
         let (source, held, places) = {
             let view = view.borrow();
+            // A handler that keeps a field up to date does its job, even if the value is always the same.
+            if view.is_assigned {
+                self.shared.record.borrow_mut().acted();
+            }
             let places = view.changes.as_ref().map(|_| view.places());
             (view.source.clone(), Vec::from_iter(view.held.clone()), places)
         };
-        let (shared, kind) = (self.shared, source.kind);
+        let (shared, kind, traits) = (self.shared, source.kind, source.traits);
         let key_at = |place| if kind == Kind::Array { Data::Undefined } else { view.borrow().key_at(place).clone() };
         let mut part = |index: usize, place: usize, value: &Value<'js>| {
             let key = key_at(place);
@@ -232,7 +252,7 @@ impl<'js> Copier<'_, 'js> {
                     values.get_or_insert_with(|| source.values.clone())[*place] = data;
                 }
             }
-            let changed = values.map(|values| Data::collection(kind, source.keys.clone(), values));
+            let changed = values.map(|values| Data::with_traits(kind, traits, source.keys.clone(), values));
             return Ok(changed.unwrap_or_else(|| Data::Collection(source.clone())));
         };
 
@@ -245,15 +265,18 @@ impl<'js> Copier<'_, 'js> {
         }
         let view = view.borrow();
         let keys = || Keys::of(places.iter().map(|place| view.key_at(*place).clone()).collect());
-        Ok(Data::collection(kind, if kind == Kind::Array { source.keys.clone() } else { keys() }, values))
+        Ok(Data::with_traits(kind, traits, if kind == Kind::Array { source.keys.clone() } else { keys() }, values))
     }
 
-    fn fields(&mut self, object: &Object<'js>, like: Option<&Collection>, owner: Owner) -> Copied {
+    fn fields(&mut self, object: &Object<'js>, traits: Traits, like: Option<&Collection>, owner: Owner) -> Copied {
         let (shared, like) = (self.shared, like.filter(|like| like.kind == Kind::Object));
         let (mut names, mut values, mut cursor) = (Vec::new(), Vec::new(), 0);
-        for atom in object.keys::<Atom>() {
+        for atom in own_keys(object) {
             let atom = atom?;
             let key = shared.key(&atom)?;
+            if key.name == Data::Undefined {
+                return Err(Obstacle::unfit("a symbol as a key"));
+            }
             key.word.into_iter().for_each(|field| shared.record.borrow_mut().wrote(owner, field, false));
 
             let place = like.and_then(|like| like.keys.find(&key.name, cursor));
@@ -263,7 +286,18 @@ impl<'js> Copier<'_, 'js> {
             values.push(value.map_err(|why| why.below(|| step_to(&key.name, 0)))?);
             names.push(key.name);
         }
-        Ok(Data::collection(Kind::Object, keys_like(names, like), values))
+        self.refuse_accessors(object)?;
+        Ok(Data::with_traits(Kind::Object, traits, keys_like(names, like), values))
+    }
+
+    /// A copy would have the value of a getter, and lose its code.
+    fn refuse_accessors(&self, object: &Object<'js>) -> Result<(), Obstacle> {
+        // The search is slow, and few scripts need it.
+        if !self.shared.source.has_accessors {
+            return Ok(());
+        }
+        let key: Option<String> = self.shared.function("accessorOf")?.call((object.clone(),))?;
+        key.map_or(Ok(()), |key| Err(Obstacle::unfit("a getter or a setter").below(|| format!(".{key}"))))
     }
 
     fn array(&mut self, array: &Object<'js>, like: Option<&Collection>, owner: Owner) -> Copied {
@@ -281,8 +315,8 @@ impl<'js> Copier<'_, 'js> {
 
         // Indexes come before all other keys.
         let indexes = items.iter().filter(|item| **item != Data::Hole).count();
-        match array.keys::<Atom>().nth(indexes).transpose()? {
-            Some(key) => Err(Obstacle::unfit(format!("an array with the key `{}`", key.to_string_lossy()?))),
+        match own_keys(array).nth(indexes).transpose()? {
+            Some(key) => Err(Obstacle::unfit(format!("an array with the key `{:?}`", Name(&shared.key(&key)?.name)))),
             None => Ok(Data::collection(Kind::Array, shared.no_keys.clone(), items)),
         }
     }
@@ -312,7 +346,8 @@ impl<'js> Copier<'_, 'js> {
 
 fn primitive(value: Value, like: &Data) -> Copied {
     if let Some(number) = value.as_number() {
-        return Ok(Data::number(number));
+        // It comes from a missing value, and makes every comparison false.
+        return if number.is_nan() { Err(Obstacle::unfit("NaN")) } else { Ok(Data::number(number)) };
     }
     match value.type_of() {
         Type::Undefined => Ok(Data::Undefined),
@@ -327,6 +362,10 @@ fn primitive(value: Value, like: &Data) -> Copied {
         Type::BigInt => Err(Obstacle::unfit("a BigInt")),
         _ => Err(Obstacle::unfit("a symbol")),
     }
+}
+
+fn own_keys<'js>(object: &Object<'js>) -> impl Iterator<Item = rquickjs::Result<Atom<'js>>> {
+    object.own_keys(Filter::new().string().symbol().enum_only())
 }
 
 /// `Array::len` accepts only small lengths.

@@ -16,7 +16,7 @@ pub(crate) enum Data {
     Undefined,
     Null,
     Bool(bool),
-    /// The bits of a number. There is only one NaN.
+    /// The bits of a number, which is never NaN.
     Number(u64),
     Text(Rc<Text>),
     /// An index that an array lacks.
@@ -40,10 +40,20 @@ pub(crate) enum Kind {
     Map,
 }
 
+/// What a script can see of a collection besides its entries.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Traits {
+    /// Whether it is an object without a prototype.
+    pub is_bare: bool,
+    /// Whether a handler has passed it to `Object.freeze`.
+    pub is_frozen: bool,
+}
+
 #[derive(PartialEq, Eq)]
 pub(crate) struct Collection {
     totals: Totals,
     pub kind: Kind,
+    pub traits: Traits,
     /// An array has none.
     pub keys: Rc<Keys>,
     /// Those of a set are undefined.
@@ -92,7 +102,7 @@ pub(crate) struct Slot {
 
 impl Data {
     pub fn number(number: f64) -> Self {
-        Data::Number(if number.is_nan() { f64::NAN } else { number }.to_bits())
+        Data::Number(number.to_bits())
     }
 
     pub fn text(text: &str) -> Self {
@@ -102,13 +112,31 @@ impl Data {
     }
 
     pub fn collection(kind: Kind, keys: Rc<Keys>, values: Vec<Data>) -> Self {
+        Data::with_traits(kind, Traits::default(), keys, values)
+    }
+
+    pub fn with_traits(kind: Kind, traits: Traits, keys: Rc<Keys>, values: Vec<Data>) -> Self {
         let (of_keys, of_values) = (keys.totals, Totals::of(&values));
+        let form = kind as u64 | u64::from(traits.is_bare) << 2 | u64::from(traits.is_frozen) << 3;
         let totals = Totals {
-            hash: mix(of_values.hash ^ mix(of_keys.hash ^ kind as u64)),
+            hash: mix(of_values.hash ^ mix(of_keys.hash ^ form)),
             size: 1 + of_values.size + if kind == Kind::Map { of_keys.size } else { of_keys.size - keys.items.len() },
             depth: 1 + of_values.depth.max(of_keys.depth),
         };
-        Data::Collection(Rc::new(Collection { totals, kind, keys, values }))
+        Data::Collection(Rc::new(Collection { totals, kind, traits, keys, values }))
+    }
+
+    /// Returns the value after `Object.freeze`.
+    pub fn frozen(self) -> Self {
+        let Some(Collection { kind, traits, keys, values, .. }) = self.as_collection() else { return self };
+        Data::with_traits(*kind, Traits { is_frozen: true, ..*traits }, keys.clone(), values.clone())
+    }
+
+    /// Returns the value after `structuredClone`, which keeps no traits at any level.
+    pub fn without_traits(&self) -> Self {
+        let Some(Collection { kind, keys, values, .. }) = self.as_collection() else { return self.clone() };
+        let [keys, values] = [&keys.items, values].map(|all| all.iter().map(Data::without_traits).collect());
+        Data::collection(*kind, Keys::of(keys), values)
     }
 
     pub fn object<'n>(fields: impl IntoIterator<Item = (&'n str, Data)>) -> Self {
@@ -190,6 +218,14 @@ impl Collection {
 impl Aliases {
     pub fn at(&self, slot: Slot) -> Option<&Aliases> {
         self.parts.binary_search_by_key(&slot, |(slot, _)| *slot).ok().map(|index| &self.parts[index].1)
+    }
+
+    /// Returns the aliases of a value that becomes a part of another one. Its objects get the numbers from `first` on,
+    /// and `next` ends up above them.
+    pub fn renumbered(&self, first: u32, next: &mut u32) -> Aliases {
+        let object = self.object.map(|number| first + number);
+        *next = object.map_or(*next, |number| (*next).max(number + 1));
+        Aliases { object, parts: self.parts.iter().map(|(slot, part)| (*slot, part.renumbered(first, next))).collect() }
     }
 
     /// Notes the number of the object at the end of a path.

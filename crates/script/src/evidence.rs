@@ -43,7 +43,7 @@ pub(crate) fn readings(sight: &Sight, given: &Object) -> Result<Vec<Reading<Scri
         }
     }
     if let Some(history) = given.get::<_, Option<Value>>(HISTORY)? {
-        let part = Part::of(&sight.history, &history)?.unwrap_or(Part::Whole(sight.history.clone()));
+        let part = Part::of(&sight.history.data, &history)?.unwrap_or(Part::Whole(sight.history.data.clone()));
         readings.extend(part.readings(Origin::History));
     }
     Ok(readings)

@@ -11,7 +11,7 @@ use crate::evidence::readings;
 use crate::mistake::{BEFORE, FILE, Kind, Mistake};
 use crate::natives::{Step, natives};
 use crate::properties::{Exceeded, History, Known, Sight};
-use crate::restore::{frozen, restore};
+use crate::restore::{Access, restore};
 use crate::script::{Function, Program, Script};
 use crate::shared::Shared;
 use crate::source::{Repetition, Source};
@@ -24,11 +24,12 @@ use std::rc::Rc;
 use std::sync::{Arc, PoisonError};
 
 const PRELUDE: &str = concat!(
-    "(function (native, words) {",
+    "(function (native, words, compared) {",
     include_str!("prelude/sandbox.js"),
     include_str!("prelude/definition.js"),
     include_str!("prelude/context.js"),
     include_str!("prelude/views.js"),
+    include_str!("prelude/guards.js"),
     include_str!("prelude/instance.js"),
     "return host; })",
 );
@@ -187,7 +188,7 @@ impl Interpreter {
         self.polls_left.set(if self.is_new { POLLS_MAX + 1 } else { POLLS_MAX });
         let (result, has_overflow) = self.context.with(|ctx| {
             let result = work(&Shared::of(&ctx)).map_err(|error| Mistake::caught(&ctx, error));
-            (result, Shared::of(&ctx).take_overflow())
+            (result, Shared::of(&ctx).end_of_call())
         });
 
         let mistake = match result {
@@ -212,6 +213,7 @@ impl Interpreter {
 
         self.enter(|shared| {
             shared.record.borrow_mut().begin_run(program.watched.as_deref().unwrap_or_default());
+            shared.compared.take();
             shared.function("prepare")?.call::<_, ()>((nodes, &*program.settings))
         })?;
         let functions = program.script.description.places.len();
@@ -271,12 +273,17 @@ impl Interpreter {
                 let state = this.observe((program, call.function), |shared| {
                     shared.record.borrow_mut().ran();
                     let (owner, (name, argument)) = (shared.root(call.owner), call.argument);
-                    let state = call.state.map(|state| restore(shared, state, owner)).transpose()?;
+                    let state = call.state.map(|state| restore(shared, state, owner, Access::Write)).transpose()?;
                     let (node, from) = (call.node.index(), call.from.map(NodeId::index));
-                    let argument = restore(shared, argument, shared.root(name))?;
+                    let argument = restore(shared, argument, shared.root(name), Access::Write)?;
                     let state =
                         shared.function("handle")?.call((call.function.0, is_repeat, node, from, state, argument))?;
-                    copy(shared, state, call.state.map_or(&Data::Undefined, |state| &state.data), ("node", owner))
+                    let like = call.state.map_or(&Data::Undefined, |state| &state.data);
+                    let state = copy(shared, state, like, ("node", owner))?;
+                    if !this.step.borrow().effects.is_empty() || call.state != Some(&state) {
+                        shared.record.borrow_mut().acted();
+                    }
+                    Ok(state)
                 });
 
                 let step = this.step.take();
@@ -346,7 +353,7 @@ impl Interpreter {
         self.prepare(program, nodes)?;
         let result = self.call(function, is_repeated, |this, is_repeat| {
             this.observe((program, function), |shared| {
-                let state = frozen(shared, node.data(), shared.root(node.owner()))?;
+                let state = restore(shared, node.state(), shared.root(node.owner()), Access::Read)?;
                 shared.function("isWithin")?.call((function.0, is_repeat, state))
             })
         });
@@ -357,7 +364,7 @@ impl Interpreter {
 fn run_prelude(ctx: &Ctx, step: &Rc<RefCell<Step>>, source: &Arc<Source>) -> rquickjs::Result<()> {
     assert!(ctx.store_userdata(Shared::new(ctx, source.clone())?).is_ok(), "nobody uses a new interpreter");
     let words = Vec::from_iter(source.names());
-    let host = evaluate(ctx, "prelude", PRELUDE)?.call((natives(ctx, step)?, words))?;
+    let host = evaluate(ctx, "prelude", PRELUDE)?.call((natives(ctx, step)?, words, source.compared_paths()))?;
     Shared::of(ctx).host.get_or_init(|| host);
     Ok(())
 }

@@ -14,6 +14,7 @@
 //! | `natives`, `shared`, `sys` | the functions of Rust that a script can reach, and what they share |
 //! | `data`, `view`, `restore`, `copy` | values, and their way into the interpreter and out of it |
 //! | `record`, `review` | what runs have used of a script, and what that says about a pass |
+//! | `proofs`, `probe` | decide whether a suspect is a slip: by the words of the script, or else by further runs |
 //! | `mistake`, `advice` | errors with their places, and their remedies |
 //! | `prelude/` | the JavaScript that runs before a script: its sandbox, `protocol` and `cx` |
 
@@ -25,6 +26,8 @@ mod evidence;
 mod interpreter;
 mod mistake;
 mod natives;
+mod probe;
+mod proofs;
 mod properties;
 mod record;
 mod restore;

@@ -4,9 +4,9 @@
 
 use crate::copy::{copy, copy_key};
 use crate::data::{BYTES_PER_VALUE, Data, Snapshot};
-use crate::mistake::shorten;
-use crate::restore::{restore, whole};
-use crate::shared::Shared;
+use crate::mistake::{shorten, site_of_caller};
+use crate::restore::{Access, restore, whole};
+use crate::shared::{CALLS_MAX, Mark, Shared};
 use crate::source::Word;
 use crate::sys::{end_all_chains_in, end_call};
 use crate::view::View;
@@ -54,7 +54,7 @@ pub(crate) enum Effect {
     },
     Answer {
         request: RequestId,
-        result: Data,
+        result: Snapshot,
     },
     Refuse {
         request: RequestId,
@@ -121,12 +121,14 @@ pub(crate) fn natives<'js>(ctx: &Ctx<'js>, step: &Rc<RefCell<Step>>) -> Result<O
     add_replies(&native, step)?;
     add_inputs(&native, step)?;
     add_views(&native)?;
+    add_guards(&native)?;
     add_sight(&native)?;
 
     let clone = |ctx: Ctx<'js>, value| {
         let shared = Shared::of(&ctx);
         let owner = shared.root("clone");
-        restore(&shared, &copy(&shared, value, &Data::Undefined, ("value", owner))?, owner)
+        let Snapshot { data, aliases } = copy(&shared, value, &Data::Undefined, ("value", owner))?;
+        restore(&shared, &Snapshot { data: data.without_traits(), aliases }, owner, Access::Write)
     };
     native.set("clone", Func::from(clone))?;
 
@@ -200,7 +202,7 @@ fn add_replies<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()
     let add = adder(step);
     let answer = move |ctx: Ctx<'js>, id, result: Value<'js>| {
         let shared = Shared::of(&ctx);
-        let result = copy(&shared, result, &Data::Undefined, ("result", shared.root("result")))?.data;
+        let result = copy(&shared, result, &Data::Undefined, ("result", shared.root("result")))?;
         add(&ctx, Effect::Answer { request: parsed(&ctx, id)?, result })
     };
     native.set("answer", Func::from(answer))?;
@@ -220,7 +222,7 @@ fn add_inputs<'js>(native: &Object<'js>, step: &Rc<RefCell<Step>>) -> Result<()>
     let own = step.clone();
     let saved = move |ctx: Ctx<'js>| {
         let shared = Shared::of(&ctx);
-        restore(&shared, &own.borrow().saved.clone().unwrap_or_default(), shared.root(SAVED))
+        restore(&shared, &own.borrow().saved.clone().unwrap_or_default(), shared.root(SAVED), Access::Write)
     };
     native.set("saved", Func::from(saved))?;
 
@@ -265,9 +267,7 @@ fn add_views<'js>(native: &Object<'js>) -> Result<()> {
     native.set("remove", Func::from(remove))?;
     native.set("whole", Func::from(|ctx: Ctx<'js>, view: Of<'js>| whole(&Shared::of(&ctx), &mut view.borrow_mut())))?;
 
-    let as_view = |value: &Value<'js>| value.as_object()?.as_class::<View>().cloned();
-    native.set("isView", Func::from(move |value: Value<'js>| as_view(&value).is_some()))?;
-    let keys = move |ctx: Ctx<'js>, value: Value<'js>| -> Result<Option<Array<'js>>> {
+    let keys = |ctx: Ctx<'js>, value: Value<'js>| -> Result<Option<Array<'js>>> {
         let Some(view) = as_view(&value) else { return Ok(None) };
         let keys = Array::new(ctx.clone())?;
         for (index, key) in view.borrow_mut().list(&Shared::of(&ctx)).enumerate() {
@@ -284,6 +284,35 @@ fn add_views<'js>(native: &Object<'js>) -> Result<()> {
     native.set("missed", Func::from(missed))?;
     let end_chains = |ctx: Ctx<'js>, last: Object<'js>| end_all_chains_in(&Shared::of(&ctx).plain, &last);
     native.set("endAllChainsIn", Func::from(end_chains))
+}
+
+fn as_view<'v, 'js>(value: &'v Value<'js>) -> Option<&'v Class<'js, View<'js>>> {
+    value.as_object()?.as_class()
+}
+
+/// Adds what `prelude/guards.js` needs.
+fn add_guards<'js>(native: &Object<'js>) -> Result<()> {
+    native.set("isFrozen", Func::from(|value: Value<'js>| as_view(&value).map(|view| view.borrow().is_frozen)))?;
+    let freeze = |ctx: Ctx<'js>, value: Value<'js>| {
+        if let Some(view) = as_view(&value) {
+            view.borrow_mut().is_frozen = true;
+        }
+        Shared::of(&ctx).mark(value, Mark::Frozen);
+    };
+    native.set("freeze", Func::from(freeze))?;
+    let alter = |ctx: Ctx<'js>, value: Value<'js>, name: String| Shared::of(&ctx).mark(value, Mark::AlteredBy(name));
+    native.set("alter", Func::from(alter))?;
+
+    let compared = |ctx: Ctx<'js>, value: Value<'js>, name: String| {
+        let shared = Shared::of(&ctx);
+        shared.compared.borrow_mut().extend(value.is_object().then_some((value, name)));
+    };
+    native.set("compared", Func::from(compared))?;
+
+    let joins_text = |ctx: Ctx<'js>| {
+        site_of_caller(&ctx, CALLS_MAX).is_some_and(|(line, _)| Shared::of(&ctx).source.joins_text(line))
+    };
+    native.set("joinsText", Func::from(joins_text))
 }
 
 /// Adds what a property gets only if it asks for it.

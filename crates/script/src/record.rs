@@ -16,6 +16,7 @@ pub(crate) struct Owner(u32);
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Event {
     Ran(usize),
+    Acted(usize),
     Found(Owner, Word),
     FoundAt(Word, Site),
     /// Each function has its own place for the read.
@@ -60,6 +61,12 @@ impl Record {
     pub fn ran(&mut self) {
         let function = self.function;
         self.note(Event::Ran(function), |_| Use::Ran(function));
+    }
+
+    /// Notes that the running handler has changed its state or has used `cx`.
+    pub fn acted(&mut self) {
+        let function = self.function;
+        self.note(Event::Acted(function), |_| Use::Acted(function));
     }
 
     /// Returns the owner of a whole state, message or request.

@@ -3,8 +3,9 @@
 use crate::data::{Aliases, Collection, Data, Kind, Slot, Snapshot};
 use crate::evidence::ENTRIES_MAX;
 use crate::record::Owner;
-use crate::shared::Shared;
+use crate::shared::{Mark, Shared};
 use crate::source::Word;
+use crate::sys::prevent_extensions;
 use crate::view::View;
 use rquickjs::{Array, Class, Ctx, Result, Value};
 use std::collections::BTreeMap;
@@ -20,14 +21,9 @@ pub(crate) enum Access {
     Write,
 }
 
-/// Returns a new value that a handler may change.
-pub(crate) fn restore<'js>(shared: &Shared<'js>, snapshot: &Snapshot, owner: Owner) -> Result<Value<'js>> {
-    Restorer::new(shared, Access::Write).value(&snapshot.data, &|| owner, snapshot.aliases.as_deref())
-}
-
-/// Returns a value that nobody can change. An object that it has twice becomes two.
-pub(crate) fn frozen<'js>(shared: &Shared<'js>, data: &Data, owner: Owner) -> Result<Value<'js>> {
-    Restorer::new(shared, Access::Read).value(data, &|| owner, None)
+/// Returns a new value, in which an object that the snapshot has at several places is one object again.
+pub(crate) fn restore<'js>(shared: &Shared<'js>, value: &Snapshot, owner: Owner, access: Access) -> Result<Value<'js>> {
+    Restorer::new(shared, access).value(&value.data, &|| owner, value.aliases.as_deref())
 }
 
 /// Returns the value in a field of an owner.
@@ -74,8 +70,10 @@ impl<'a, 'js> Restorer<'a, 'js> {
             return Ok(value.clone());
         }
 
-        // A view cannot keep a key that is an object. Only a view tells the evidence which entries were read.
-        let needs_copy = aliases.is_some_and(|aliases| aliases.parts.iter().any(|(slot, _)| !slot.is_value));
+        // A view cannot keep a key that is an object, and the wrapper of a long collection cannot be frozen.
+        let has_alias_in_key = aliases.is_some_and(|aliases| aliases.parts.iter().any(|(slot, _)| !slot.is_value));
+        let needs_copy = has_alias_in_key || collection.traits.is_frozen;
+        // Only a view tells the evidence which entries were read.
         let is_long = match self.shared.is_explaining.get() {
             true => collection.values.len() > ENTRIES_MAX,
             false => data.totals().size > SHORT,
@@ -99,7 +97,14 @@ impl<'a, 'js> Restorer<'a, 'js> {
             view.held.insert(place, self.value(&source.values[place], &|| shared.part(owner, field), Some(aliases))?);
         }
 
-        let view = Class::instance_proto(view, shared.plain.clone())?.into_value();
+        let view = Class::instance_proto(view, shared.plain.clone())?;
+        if source.traits.is_bare {
+            view.set_prototype(None)?;
+        }
+        // The interpreter does not tell a view of a definition, so no copy would have its field.
+        prevent_extensions(&view);
+
+        let view = view.into_value();
         match source.kind {
             Kind::Object => Ok(view),
             Kind::Array => shared.function("longArray")?.call((view, source.values.len(), shared.is_explaining.get())),
@@ -118,7 +123,12 @@ impl<'a, 'js> Restorer<'a, 'js> {
             let key = source.keys.items.get(place).map(|key| part(key, false)).transpose()?;
             items.set(place, item(source.kind, key, part(value, true)?)?)?;
         }
-        self.ordinary(source.kind, items, source.values.len())
+        let value = self.ordinary(source.kind, items, source.values.len())?;
+        if !source.traits.is_frozen {
+            return Ok(value);
+        }
+        shared.mark(value.clone(), Mark::Frozen);
+        shared.function("freezeFields")?.call((value,))
     }
 
     /// Makes an ordinary collection of its items.

@@ -1,27 +1,16 @@
 //! Judges what a search has used of a script. JavaScript forgives a misspelt name, and a pass must not.
 //!
-//! A field that no read has found and a handler that has not run are only suspects: the search may have been short, or
-//! may have left out the fault that they need. A *probe* decides. It is a short hunt without assumptions, in which a
-//! property ends a run only by exceeding a limit.
+//! A field that no read has found and a handler without an effect are only suspects: the runs may have been short, or
+//! may have left out the fault that they need. A single run counts only what `proofs.rs` can prove. A search leaves the
+//! rest to `probe.rs`. Either way, a slip makes the verdict vacuous.
 
-use crate::script::{Description, Function, Program, Script};
-use crate::source::Word;
-use serde_json::json;
+use crate::script::{Function, Program, Property, Script};
 use splitbrain_core::design::{Review, Site, Usage, Use, Watcher};
 use splitbrain_core::node::NodeId;
 use splitbrain_core::text::names::nearest;
-use splitbrain_results::Journal;
-use splitbrain_scenario::{Scenario, SeedRange};
-use splitbrain_search::hunt::{EXPLORE, Hunt, Search, Stop, candidates};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, PoisonError};
-
-/// The numbers of seeds in a probe without faults, and in one with all faults.
-const CALM_SEEDS: u64 = 10;
-const FAULTY_SEEDS: u64 = 100;
-/// Without its assumptions, a design may multiply its messages. A run of a probe ends after so many events.
-const EVENTS_MAX: u64 = 20_000;
+use std::sync::PoisonError;
+use std::sync::atomic::Ordering;
 
 /// The owner of all objects that exist only within a call. Their reads are seen only if they fail.
 const ANY_OBJECT: &str = "object";
@@ -66,11 +55,20 @@ const FIXED: [(&str, &[&str]); 12] = [
 ];
 
 /// A read that has never found its field in an owner.
-struct Miss<'u> {
-    owner: &'u str,
-    field: &'u str,
+pub(crate) struct Miss<'u> {
+    pub owner: &'u str,
+    pub field: &'u str,
     site: Site,
     line: usize,
+}
+
+/// The suspects that count as slips.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Counted {
+    /// Those that no further run could clear.
+    Proven,
+    /// All that a probe has left.
+    All,
 }
 
 impl Watcher for Program {
@@ -87,8 +85,9 @@ impl Watcher for Program {
         let is_clear = |all: &Usage| script.idle_handlers(all).is_empty() && !script.has_suspects(usage, all, nodes);
         let (calm, all) = self.probe(usage, nodes, &is_clear);
 
-        let mut review = script.review_fields(usage, &all, nodes);
-        for (name, line) in script.idle_handlers(usage) {
+        let mut review = script.slips(usage, &all, nodes, Counted::All);
+        // The slips have those that nothing sends or sets.
+        for (name, line) in script.idle_handlers(usage).into_iter().filter(|(name, _)| !script.is_unreachable(name)) {
             let is_idle_in = |usage| script.idle_handlers(usage).contains(&(name, line));
             let handler = format!("{}:{line}: the handler `{name}`", script.file.file);
             match (is_idle_in(&calm), is_idle_in(&all)) {
@@ -105,115 +104,66 @@ impl Watcher for Program {
 
     fn slips(&self, usage: &Usage, nodes: u32) -> Vec<String> {
         let (_, all) = self.probe(usage, nodes, &|all| !self.script.has_suspects(usage, all, nodes));
-        // These are only warnings, and a probe that has ended early would give false ones.
-        if self.has_exceeded.load(Ordering::Relaxed) {
-            return Vec::new();
-        }
-        self.script.review_fields(usage, &all, nodes).slips
+        // A probe that has ended early has not had the chance to clear its suspects.
+        let counted = if self.has_exceeded.load(Ordering::Relaxed) { Counted::Proven } else { Counted::All };
+        self.script.slips(usage, &all, nodes, counted).slips
     }
 
     fn begin_run(&self) {}
 
-    fn slips_of_run(&self, _: u32) -> Vec<String> {
-        Vec::new()
+    fn slips_of_run(&self, nodes: u32) -> Vec<String> {
+        // A probe only collects what its runs use.
+        if self.watched.is_some() {
+            return Vec::new();
+        }
+        let usage = self.usage();
+        self.script.slips(&usage, &usage, nodes, Counted::Proven).slips
     }
 }
 
-fn advice(name: &str) -> String {
+pub(crate) fn advice(name: &str) -> String {
     format!("; if that is meant, add `optional: [\"{name}\"]`")
 }
 
-impl Program {
-    /// Adds the usage of runs without faults to that of a search, and then that of runs with faults. Returns both
-    /// results. Stops as soon as no suspect is left.
-    fn probe(&self, usage: &Usage, nodes: u32, is_clear: &(dyn Fn(&Usage) -> bool + Sync)) -> (Usage, Usage) {
-        let misses = self.script.misses(usage, usage, nodes);
-        let watched: Arc<[Word]> = misses.iter().filter_map(|miss| self.script.source.word(miss.field)).collect();
-        let with_seeds = |known: &Usage, plan: Option<&str>, seeds: u64| {
-            let mut all = known.clone();
-            if !is_clear(known) {
-                self.hunt(&watched, (nodes, plan, seeds), &mut |more| {
-                    all.extend(more.iter().cloned());
-                    is_clear(&all)
-                });
-            }
-            all
-        };
-        let calm = with_seeds(usage, Some("calm"), CALM_SEEDS);
-        let all = with_seeds(&calm, None, FAULTY_SEEDS);
-
-        // How far the runs have got before a limit has ended them depends on the threads, so they clear no suspect.
-        if self.has_exceeded.load(Ordering::Relaxed) {
-            return (usage.clone(), usage.clone());
-        }
-        (calm, all)
-    }
-
-    /// Passes the usage so far to `is_enough` after each round.
-    fn hunt(
-        &self,
-        watched: &Arc<[Word]>,
-        (nodes, plan, seeds): (u32, Option<&str>, u64),
-        is_enough: &mut dyn FnMut(&Usage) -> bool,
-    ) -> Option<()> {
-        let program = Program { watched: Some(watched.clone()), ..self.clone() };
-        let entry = splitbrain_simple::entry_of("script", move |_| Ok(program.with_new_usage().cluster()));
-        let mut file = json!({ "protocol": entry.name, "nodes": nodes });
-        if let Some(length) = self.script.usual_scenario().ok()?.get("run") {
-            file["run"] = length.clone();
-        }
-        let overrides = plan.map(|plan| format!("plan={plan}"));
-        let overrides = Vec::from_iter(overrides.into_iter().chain([format!("run.events={EVENTS_MAX}")]));
-        let scenario = Scenario::parse(&file.to_string(), "probe", &overrides).ok()?;
-        let mut candidates = candidates(&entry, entry.swarm(scenario).ok()?).ok()?;
-        candidates.retain(|candidate| candidate.plan != EXPLORE);
-
-        let is_done = AtomicBool::new(false);
-        let stop = Stop { at_first_failure: false, known: &[], is_late: &|| is_done.load(Ordering::Relaxed) };
-        let search = Search { candidates: &candidates, servers: None, earlier: None, aim: None, stop };
-        let mut pass_on = |hunt: &Hunt| {
-            // The number of runs that were under way at the end depends on the threads, so they must not count.
-            if !is_done.load(Ordering::Relaxed) && is_enough(&hunt.usage) {
-                is_done.store(true, Ordering::Relaxed);
-            }
-        };
-        let hunt = search.run_plans(SeedRange { first: 0, last: seeds - 1 }, &mut Journal::none(), &mut pass_on);
-        pass_on(&hunt);
-        Some(())
-    }
-}
-
 impl Script {
-    fn is_optional(&self, name: &str) -> bool {
+    pub fn is_optional(&self, name: &str) -> bool {
         self.description.optional.iter().any(|optional| optional == name)
     }
 
-    /// Returns the name and the line of each handler, and whether it has run. Roles can share their code.
-    fn handlers(&self, usage: &Usage) -> BTreeMap<(usize, &str), bool> {
+    /// Returns the line and the name of each handler, with its function in each role that shares the code.
+    pub fn handlers(&self) -> BTreeMap<(usize, &str), Vec<Function>> {
         let tables = self.description.roles.iter().flat_map(|role| [&role.requests, &role.messages, &role.timers]);
-        let mut handlers = BTreeMap::new();
-        for (name, Function(function)) in tables.flatten() {
-            let line = self.source.line_of(name, self.description.places[*function].line);
-            *handlers.entry((line, name.as_str())).or_default() |= usage.contains(&Use::Ran(*function));
+        let mut handlers = BTreeMap::<_, Vec<_>>::new();
+        for (name, function) in tables.flatten() {
+            let line = self.source.line_of(name, self.description.places[function.0].line);
+            handlers.entry((line, name.as_str())).or_default().push(*function);
         }
         handlers
     }
 
     fn idle_handlers(&self, usage: &Usage) -> Vec<(&str, usize)> {
-        let idle = self.handlers(usage).into_iter().filter(|((_, name), has_run)| !has_run && !self.is_optional(name));
-        idle.map(|((line, name), _)| (name, line)).collect()
+        let idle = self.handlers().into_iter().filter(|(_, functions)| !has(usage, Use::Ran, functions));
+        idle.map(|((line, name), _)| (name, line)).filter(|(name, _)| !self.is_optional(name)).collect()
     }
 
-    /// Returns the name and the line of each safety property that has taken nodes, but has never read a field.
-    fn blind_properties(&self, all: &Usage) -> Vec<(&str, usize)> {
-        let Description { always, places, .. } = &self.description;
-        let blind = always.iter().filter(|it| !all.contains(&Use::Ran(it.function.0)) && !self.is_optional(&it.name));
-        blind.map(|it| (it.name.as_str(), places[it.function.0].line)).collect()
+    /// Returns the handlers that have run in `usage`, but have no effect in `all`, although their code promises one.
+    fn vain_handlers(&self, usage: &Usage, all: &Usage) -> Vec<(&str, usize)> {
+        let is_vain = |functions: &[Function]| {
+            has(usage, Use::Ran, functions) && !has(all, Use::Acted, functions) && self.should_act(functions[0])
+        };
+        let vain = self.handlers().into_iter().filter(|(_, functions)| is_vain(functions));
+        vain.map(|((line, name), _)| (name, line)).filter(|(name, _)| !self.is_optional(name)).collect()
+    }
+
+    /// Returns the safety properties that have taken nodes, but have never read a field.
+    fn blind_properties(&self, all: &Usage) -> Vec<&Property> {
+        let always = self.description.always.iter();
+        always.filter(|it| !all.contains(&Use::Ran(it.function.0)) && !self.is_optional(&it.name)).collect()
     }
 
     fn exercised(&self, usage: &Usage) -> Vec<String> {
-        let handlers = self.handlers(usage);
-        let (run, all) = (handlers.values().filter(|has_run| **has_run).count(), handlers.len());
+        let handlers = self.handlers();
+        let (run, all) = (handlers.values().filter(|it| has(usage, Use::Ran, it)).count(), handlers.len());
         let read = BTreeSet::from_iter(found(usage).map(|(_, field)| field));
         let unread = BTreeSet::from_iter(written(usage).map(|(_, field, _)| field).filter(|it| !read.contains(it)));
 
@@ -224,16 +174,17 @@ impl Script {
         vec![line]
     }
 
-    /// Returns whether further runs could clear a field.
+    /// Returns whether further runs could clear a suspect.
     fn has_suspects(&self, usage: &Usage, all: &Usage, nodes: u32) -> bool {
         let can_exist = |miss: &Miss| miss.owner != ANY_OBJECT && FIXED.iter().all(|(owner, _)| *owner != miss.owner);
         self.misses(usage, all, nodes).iter().any(can_exist)
             || !self.unread(usage, all).is_empty()
             || !self.blind_properties(all).is_empty()
+            || !self.vain_handlers(usage, all).is_empty()
     }
 
     /// Returns the reads in `usage` that find their field nowhere in `all`.
-    fn misses<'u>(&self, usage: &'u Usage, all: &Usage, nodes: u32) -> Vec<Miss<'u>> {
+    pub fn misses<'u>(&self, usage: &'u Usage, all: &Usage, nodes: u32) -> Vec<Miss<'u>> {
         let is_found = |miss: &Miss| {
             all.iter().any(|used| match used {
                 // A helper or a property can get objects of several kinds, of which only some have the field.
@@ -276,9 +227,12 @@ impl Script {
         unread
     }
 
-    fn review_fields(&self, usage: &Usage, all: &Usage, nodes: u32) -> Review {
-        let (file, mut review) = (&self.file.file, Review::default());
-        let misses = self.misses(usage, all, nodes);
+    fn slips(&self, usage: &Usage, all: &Usage, nodes: u32, counted: Counted) -> Review {
+        let (file, counts_all) = (&self.file.file, counted == Counted::All);
+        let mut review = Review { slips: self.written_slips().to_vec(), ..Review::default() };
+
+        let mut misses = self.misses(usage, all, nodes);
+        misses.retain(|miss| counts_all || self.can_never_find(miss, all));
         let misses = BTreeMap::from_iter(misses.iter().rev().map(|miss| ((miss.line, miss.field), miss.owner)));
         for ((line, field), owner) in &misses {
             let hint =
@@ -287,16 +241,16 @@ impl Script {
             review.slips.push(format!("{file}:{line}: `{field}` is read, but no {owner} has it{hint}"));
         }
 
-        for (name, line) in self.blind_properties(all) {
-            review.slips.push(format!("{file}:{line}: `{name}` takes the nodes, but reads no field{}", advice(name)));
+        for Property { name, function } in self.blind_properties(all) {
+            if counts_all || self.can_never_read(*function) {
+                let (line, what) = (self.description.places[function.0].line, "takes the nodes, but reads no field");
+                review.slips.push(format!("{file}:{line}: `{name}` {what}{}", advice(name)));
+            }
         }
 
-        for (text, line, other) in self.source.misspelt_strings() {
-            let what = format!("\"{text}\" is compared, but only \"{other}\" is a value");
-            review.slips.push(format!("{file}:{line}: {what}{}", advice(text)));
-        }
-        for (method, line) in self.source.mute_callbacks() {
-            review.slips.push(format!("{file}:{line}: the callback of `{method}` has braces, but no `return`"));
+        if counts_all {
+            let vain = self.vain_handlers(usage, all).into_iter().map(|(name, line)| self.without_effect(name, line));
+            review.slips.extend(vain.filter(|slip| !self.written_slips().contains(slip)));
         }
 
         for (field, (owner, meant)) in self.unread(usage, all) {
@@ -304,6 +258,7 @@ impl Script {
                 format!("{file}:{}: `{owner}.{field}` is written, but never read", self.source.line_of(field, 1));
             match meant {
                 Some(meant) if misses.keys().any(|(_, missed)| *missed == meant) => {}
+                Some(_) if !counts_all && !self.source.only_writes(field) => {}
                 Some(meant) => review.slips.push(format!("{what}; did you mean `{meant}`?")),
                 None => review.doubts.push(what + &advice(field)),
             }
@@ -326,8 +281,13 @@ impl Script {
     }
 }
 
+/// Returns whether one of these functions has this use.
+fn has(usage: &Usage, used: fn(usize) -> Use, functions: &[Function]) -> bool {
+    functions.iter().any(|function| usage.contains(&used(function.0)))
+}
+
 /// Iterates over the owners and the fields of the reads that have found something.
-fn found(usage: &Usage) -> impl Iterator<Item = (&str, &str)> {
+pub(crate) fn found(usage: &Usage) -> impl Iterator<Item = (&str, &str)> {
     usage
         .iter()
         .filter_map(|used| if let Use::Found { owner, field, .. } = used { Some((&**owner, &**field)) } else { None })
@@ -339,7 +299,7 @@ fn missed(usage: &Usage) -> impl Iterator<Item = (&str, &str)> {
         .filter_map(|used| if let Use::Missed { owner, field, .. } = used { Some((&**owner, &**field)) } else { None })
 }
 
-fn written(usage: &Usage) -> impl Iterator<Item = (&str, &str, bool)> {
+pub(crate) fn written(usage: &Usage) -> impl Iterator<Item = (&str, &str, bool)> {
     usage.iter().filter_map(|used| match used {
         Use::Wrote { owner, field, is_added } => Some((&**owner, &**field, *is_added)),
         _ => None,

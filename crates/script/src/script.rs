@@ -18,7 +18,7 @@ use splitbrain_simple::{Cluster, LEADING_ROLES, Nodes, Written};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The number of scripts that stay checked. A hunt asks for its script again with each seed.
 const KNOWN_MAX: usize = 32;
@@ -31,6 +31,8 @@ pub(crate) struct Script {
     /// The patterns of the facts at which a search aims.
     facts: Arc<[String]>,
     has_leaders: bool,
+    /// The slips that its words alone prove, once somebody has asked.
+    pub written_slips: OnceLock<Vec<String>>,
 }
 
 /// A script with the settings of a scenario.
@@ -41,7 +43,7 @@ pub(crate) struct Program {
     pub settings: Arc<str>,
     /// What its runs have used so far.
     pub usage: Arc<Mutex<Usage>>,
-    /// In a probe, the fields whose reads are in question. See `review.rs`.
+    /// In a probe, the fields whose reads are in question. See `probe.rs`.
     pub watched: Option<Arc<[Word]>>,
     /// Whether a property or the constraint has exceeded a limit, in one of its runs or of its probes.
     pub has_exceeded: Arc<AtomicBool>,
@@ -71,6 +73,8 @@ pub(crate) struct Description {
     scenario: Map<String, Value>,
     /// Indexed by function.
     pub places: Vec<Place>,
+    /// The code of each function.
+    pub texts: Vec<String>,
     /// That of the call of `protocol`.
     place: Place,
     /// The number of nodes that may crash in a run.
@@ -133,7 +137,8 @@ impl Script {
         let others = [("Saved", source.word("save").is_some()), ("Became", has_roles), ("Elected", has_leaders)];
         let others = others.into_iter().filter(|(_, occurs)| *occurs).map(|(fact, _)| fact.to_owned());
         let facts = others.chain(facts_of_handlers(&description)).collect();
-        let script = Arc::new(Script { file: file.clone(), source, description, facts, has_leaders });
+        let written_slips = OnceLock::new();
+        let script = Arc::new(Script { file: file.clone(), source, description, facts, has_leaders, written_slips });
 
         let stack = vec![script.description.place];
         script.usual_scenario().map_err(|why| Mistake { stack, ..Mistake::new(why) })?;

@@ -7,7 +7,7 @@ use crate::record::{Owner, Record};
 use crate::source::{Source, Word};
 use crate::sys::end_call;
 use rquickjs::runtime::UserDataGuard;
-use rquickjs::{Array, Atom, Ctx, Exception, Function, Object, Result};
+use rquickjs::{Array, Atom, Ctx, Exception, Function, Object, Result, Value};
 use splitbrain_core::compact::Lookup;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -20,7 +20,7 @@ const KEYS_MAX: usize = 10_000;
 pub(crate) const PASSED_MAX: usize = 32 << 20;
 
 /// A read that finds nothing takes two calls to get here. After more, it is one of the prelude.
-const CALLS_MAX: usize = 2;
+pub(crate) const CALLS_MAX: usize = 2;
 
 pub(crate) struct Shared<'js> {
     /// The object `host` of the prelude, once that has run.
@@ -29,7 +29,7 @@ pub(crate) struct Shared<'js> {
     pub plain: Object<'js>,
     pub array: Option<Object<'js>>,
     pub no_keys: Rc<Keys>,
-    source: Arc<Source>,
+    pub source: Arc<Source>,
     keys: RefCell<Lookup<Atom<'js>, Key>>,
 
     pub record: RefCell<Record>,
@@ -40,6 +40,16 @@ pub(crate) struct Shared<'js> {
     pub is_explaining: Cell<bool>,
     /// The number of bytes that the running call has passed to Rust.
     passed: Cell<usize>,
+    /// The objects that the running call has changed in a way that their entries do not show.
+    pub marks: RefCell<Lookup<Value<'js>, Mark>>,
+    /// The global objects that the script compares with others, and their names. No copy would be the same object.
+    pub compared: RefCell<Vec<(Value<'js>, String)>>,
+}
+
+pub(crate) enum Mark {
+    Frozen,
+    /// The function with this name has given it attributes that no copy keeps.
+    AlteredBy(String),
 }
 
 /// The key of a field.
@@ -51,6 +61,13 @@ pub(crate) struct Key {
     pub word: Option<Word>,
     /// Whether every object has it, such as `toString`.
     pub is_inherited: bool,
+}
+
+impl Key {
+    /// Returns whether it is `__proto__`, the only inherited key whose value depends on the object.
+    pub fn is_prototype(&self) -> bool {
+        self.is_inherited && self.name.as_text().is_some_and(|name| &*name.text == "__proto__")
+    }
 }
 
 impl<'js> Shared<'js> {
@@ -67,6 +84,8 @@ impl<'js> Shared<'js> {
             reads: RefCell::default(),
             is_explaining: Cell::new(false),
             passed: Cell::new(0),
+            marks: RefCell::new(Lookup::new()),
+            compared: RefCell::default(),
         })
     }
 
@@ -92,9 +111,18 @@ impl<'js> Shared<'js> {
         Ok(())
     }
 
-    /// Returns whether the call that has just ended has passed too much, and begins the count for the next one.
-    pub fn take_overflow(&self) -> bool {
+    /// Forgets the call that has just ended. Returns whether it has passed too much.
+    pub fn end_of_call(&self) -> bool {
+        self.marks.replace(Lookup::new());
         self.passed.take() > PASSED_MAX
+    }
+
+    pub fn mark(&self, object: Value<'js>, mark: Mark) {
+        let mut marks = self.marks.borrow_mut();
+        // Freezing does not undo an alteration.
+        if !matches!(marks.get(&object), Some(Mark::AlteredBy(_))) {
+            marks.insert(object, mark);
+        }
     }
 
     pub fn key(&self, atom: &Atom<'js>) -> Result<Key> {

@@ -1,5 +1,11 @@
 //! The words of a script. They say where a name stands, and show the few slips that leave no trace in a run.
 
+mod comparisons;
+mod fields;
+mod functions;
+
+pub(crate) use functions::Code;
+
 use crate::mistake::Place;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::text::names::slip_of;
@@ -45,6 +51,8 @@ pub(crate) struct Source {
     words: BTreeMap<String, Word>,
     /// Indexed by word.
     names: Vec<String>,
+    /// Whether it may define a getter or a setter.
+    pub has_accessors: bool,
 }
 
 /// A name that stands twice in the same braces.
@@ -58,7 +66,10 @@ pub(crate) struct Repetition<'s> {
 
 impl Source {
     pub fn of(code: &str) -> Self {
-        let mut source = Source { tokens: Scanner::tokens(code), words: BTreeMap::new(), names: Vec::new() };
+        let tokens = Scanner::tokens(code);
+        let is_key = |token: &Token| token.class != Class::Sign || token.text == "[";
+        let has_accessors = tokens.windows(2).any(|two| ["get", "set"].contains(&&*two[0].text) && is_key(&two[1]));
+        let mut source = Source { tokens, words: BTreeMap::new(), names: Vec::new(), has_accessors };
         let names = (0..source.tokens.len()).filter(|index| source.is_name(*index));
         let mut names = Vec::from_iter(names.map(|index| source.tokens[index].text.clone()));
         names.sort_unstable();
@@ -145,11 +156,9 @@ impl Source {
     }
 
     fn is_compared_string(&self, index: usize) -> bool {
-        let is_equality =
-            |first: usize| matches!([self.sign(first), self.sign(first.wrapping_add(1))], ["=" | "!", "="]);
         let follows_case = index.checked_sub(1).is_some_and(|before| self.tokens[before].text == "case");
         self.tokens[index].class == Class::Text
-            && (follows_case || is_equality(index.wrapping_sub(2)) || is_equality(index + 1))
+            && (follows_case || self.is_equality(index.wrapping_sub(2)) || self.is_equality(index + 1))
     }
 
     /// Returns each method like `filter` whose callback has a block without `return`, with its line.
@@ -214,7 +223,26 @@ impl Source {
         let next = [1, 2, 3].map(|ahead| self.sign(index + ahead));
         let is_assigned =
             matches!(next, ["=", "" | "{" | "[" | "(" | "-" | "!" | "+", _] | ["?", "?", "="] | ["|", "|", "="]);
-        self.sign(index.wrapping_sub(1)) == "." && self.sign(index.wrapping_sub(2)) != "." && !is_assigned
+        self.follows_dot(index) && !is_assigned
+    }
+
+    /// Returns the text of a token if it is a name or a number, and otherwise nothing.
+    fn name_at(&self, index: usize) -> &str {
+        self.tokens.get(index).filter(|token| token.class == Class::Name).map_or("", |token| &token.text)
+    }
+
+    fn is_text(&self, index: usize) -> bool {
+        self.tokens.get(index).is_some_and(|token| token.class == Class::Text)
+    }
+
+    /// Returns whether a token is the name of a field after a dot. Three dots spread a variable.
+    fn follows_dot(&self, index: usize) -> bool {
+        self.sign(index.wrapping_sub(1)) == "." && self.sign(index.wrapping_sub(2)) != "."
+    }
+
+    /// Returns whether a token is `=` alone, and no part of `==` or `=>`.
+    fn is_assignment(&self, index: usize) -> bool {
+        self.sign(index) == "=" && !["=", ">"].contains(&self.sign(index + 1))
     }
 
     /// Returns the text of a token if it is a sign, and otherwise nothing.

@@ -32,6 +32,12 @@ pub(crate) fn end_all_chains_in<'js>(plain: &Object<'js>, last: &Object<'js>) ->
     result
 }
 
+/// Makes the interpreter refuse to give an object a field or a prototype of its own.
+pub(crate) fn prevent_extensions(object: &Object) {
+    // SAFETY: the context and the object are alive. The call can fail only for a proxy or a typed array.
+    unsafe { qjs::JS_PreventExtensions(object.ctx().as_raw().as_ptr(), object.as_raw()) };
+}
+
 /// Throws an error that no `catch` sees, so that a loop cannot run into the same limit again and again.
 pub(crate) fn end_call(ctx: &Ctx, why: &str) -> Error {
     let exception = match Exception::from_message(ctx.clone(), why) {

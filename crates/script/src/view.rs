@@ -19,10 +19,14 @@ pub(crate) struct View<'js> {
     pub source: Rc<Collection>,
     pub owner: Owner,
     pub access: Access,
+    /// Unlike `access`, this does not hold for its parts.
+    pub is_frozen: bool,
     /// Whether it is the whole state of a node, of which a property may need only some fields.
     pub is_root: bool,
     /// The values that the script has assigned, and the objects that it has got, by their places.
     pub held: BTreeMap<usize, Value<'js>>,
+    /// Whether the script has assigned to an entry, even if only its old value.
+    pub is_assigned: bool,
     /// `None` while the keys are those of the source.
     pub changes: Option<Box<Changes>>,
     /// The place of the last key that was found.
@@ -40,8 +44,9 @@ pub(crate) struct Changes {
 
 impl<'js> View<'js> {
     pub fn new(source: Rc<Collection>, owner: Owner, access: Access) -> Self {
-        let (held, read) = Default::default();
-        View { source, owner, access, is_root: false, held, changes: None, cursor: 0, read, is_listed: false }
+        let (is_root, held, is_assigned, changes, cursor, read, is_listed) = Default::default();
+        let is_frozen = source.traits.is_frozen;
+        View { source, owner, access, is_frozen, is_root, held, is_assigned, changes, cursor, read, is_listed }
     }
 
     pub fn len(&self) -> usize {
@@ -107,13 +112,14 @@ impl<'js> View<'js> {
             place
         });
         self.held.insert(place, value);
+        self.is_assigned = true;
         Ok(found.is_none())
     }
 
     /// Returns whether the key has existed.
     pub fn remove(&mut self, ctx: &Ctx, key: &Data) -> Result<bool> {
-        self.require_access(ctx, key)?;
         let Some(place) = self.find(key) else { return Ok(false) };
+        self.require_access(ctx, key)?;
         self.held.remove(&place);
         let changes = self.changes();
         changes.removed.insert(place);
@@ -137,9 +143,17 @@ impl<'js> View<'js> {
 
     fn require_access(&self, ctx: &Ctx, key: &Data) -> Result<()> {
         match self.access {
+            Access::Write if self.is_frozen => {
+                Err(Exception::throw_type(ctx, &format!("{key:?} cannot change, because its object is frozen")))
+            }
             Access::Write => Ok(()),
             Access::Read => Err(Exception::throw_type(ctx, &format!("{key:?} is read-only"))),
         }
+    }
+
+    /// Returns whether it has this key from its prototype.
+    fn inherits(&self, key: &Key) -> bool {
+        key.is_inherited && !self.source.traits.is_bare
     }
 
     /// Finds a key for a script, whose result then depends on it.
@@ -175,10 +189,11 @@ impl<'js> JsClass<'js> for View<'js> {
         let shared = Shared::of(ctx);
         let (key, mut view) = (shared.key(&atom)?, this.borrow_mut());
         let value = view.look_up(&key, &shared).map(|place| view.value_at(place, key.word, &shared)).transpose()?;
-        if value.is_none() && key.is_inherited {
-            return shared.plain.get(atom);
+        if value.is_none() && view.inherits(&key) {
+            return if key.is_prototype() { Ok(shared.plain.clone().into_value()) } else { shared.plain.get(atom) };
         }
-        if let Some(field) = key.word {
+        // A name of the language is no slip, even if an object without a prototype lacks it.
+        if let Some(field) = key.word.filter(|_| value.is_some() || !key.is_inherited) {
             shared.note_read(view.owner, field, value.is_some());
         }
         Ok(value.unwrap_or_else(|| Value::new_undefined(ctx.clone())))
@@ -188,11 +203,26 @@ impl<'js> JsClass<'js> for View<'js> {
         this: &JsCell<'js, Self>,
         ctx: &Ctx<'js>,
         atom: Atom<'js>,
-        _: Value<'js>,
+        receiver: Value<'js>,
         value: Value<'js>,
     ) -> Result<bool> {
         let shared = Shared::of(ctx);
         let (key, mut view) = (shared.key(&atom)?, this.borrow_mut());
+        if key.is_prototype() && view.inherits(&key) && view.find(&key.name).is_none() {
+            return Err(Exception::throw_message(ctx, "found `__proto__` as a key, expected another key or a Map"));
+        }
+
+        // An object that inherits from the view gets its own field, unless a frozen one is in the way.
+        let receiving = receiver.as_object().and_then(|receiver| receiver.as_class::<View>());
+        if !receiving.is_some_and(|receiving| std::ptr::eq(receiving.get_cell(), this)) {
+            let is_fixed = view.is_frozen && view.find(&key.name).is_some();
+            drop(view);
+            if is_fixed || !shared.function("setOwn")?.call((receiver, atom.to_value()?, value))? {
+                return Err(Exception::throw_type(ctx, &format!("{:?} cannot change here", key.name)));
+            }
+            return Ok(true);
+        }
+
         if key.name == Data::Undefined {
             return Err(Exception::throw_message(ctx, "found a symbol as a key, expected a string or a number"));
         }
@@ -223,7 +253,7 @@ impl<'js> JsClass<'js> for View<'js> {
         if let Some(field) = key.word.filter(|_| is_found || !key.is_inherited) {
             shared.note_read(view.owner, field, is_found);
         }
-        Ok(is_found || key.is_inherited)
+        Ok(is_found || view.inherits(&key))
     }
 
     fn exotic_get_own_property(
@@ -235,7 +265,8 @@ impl<'js> JsClass<'js> for View<'js> {
         let (key, mut view) = (shared.key(&atom)?, this.borrow_mut());
         let Some(place) = view.look_up(&key, &shared) else { return Ok(None) };
         let value = view.value_at(place, key.word, &shared)?;
-        Ok(Some(PropertyDescriptor::new_value(value, true, true, view.access == Access::Write)))
+        let can_change = !view.is_frozen;
+        Ok(Some(PropertyDescriptor::new_value(value, can_change, true, can_change)))
     }
 
     fn exotic_get_own_property_names(this: &JsCell<'js, Self>, ctx: &Ctx<'js>) -> Result<Vec<PropertyName<'js>>> {

@@ -11,7 +11,8 @@ protocol({
   timers: {
     compute(node, _, cx) {
       const pairs = Array.from({ length: 100 }, () => [Math.random() * 3, Math.random() * 7]);
-      cx.save(pairs.map(([x, y]) => [x ** y, ...NAMES.map((name) => Math[name](x, y))]));
+      const results = (x, y) => [x ** y, ...NAMES.map((name) => Math[name](x, y))];
+      cx.save(pairs.map(([x, y]) => results(x, y).map((result) => (Number.isNaN(result) ? null : result))));
       if (++node.rounds < 20) cx.setTimer("compute", 10);
     },
   },

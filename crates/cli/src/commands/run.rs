@@ -67,7 +67,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let is_whole = !interrupt::is_set();
     let verdict = keep_verdict(&scenario, seed, &finished, args.json);
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));
-    crate::shared::scripts::warn_of_slips(&ready, seed);
+    crate::shared::scripts::warn_of_slips(&finished);
     if !args.json {
         record_violation(&ready, seed, &mut finished);
     }

@@ -96,14 +96,14 @@ fn report_all(
     let (mut worst, mut reports) = (VerdictKind::Pass, Vec::new());
     for swept in all {
         let mut files = Provisional::default();
-        let (report, compared) = one(swept, args, session, quiet, &is_over, Some(&mut files))?;
+        let (mut report, compared) = one(swept, args, session, quiet, &is_over, Some(&mut files))?;
         if session.lacks_seeds() {
             return session.report_missing(None);
         }
+        crate::shared::scripts::review_sweep(&swept.opened.ready, swept.seeds(args).first, &mut report);
         if let Some(junit) = junit {
             junit.add(swept, &report);
         }
-        crate::shared::scripts::warn_of_slips(&swept.opened.ready, swept.seeds(args).first);
         worst = worse(worst, print_one((swept, all.len() > 1), args, &report, compared.as_ref())?);
         after(&swept.opened, &report, files, args, quiet)?;
         reports.push((swept.name(), report));

@@ -1,4 +1,4 @@
-//! Warns of the slips in a script, and compares the one that a stored run carries with the file that it came from.
+//! Reports the slips in a script, and compares the one that a stored run carries with the file that it came from.
 
 use crate::shared::link::is_link;
 use crate::shared::output::warn_once;
@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
-use splitbrain_scenario::{Prepared, RunOptions, Scenario, json_of};
+use splitbrain_scenario::{Finished, Prepared, RunOptions, Scenario, VerdictKind, json_of};
+use splitbrain_search::sweep::SweepReport;
 use std::path::Path;
 
 /// Returns the script as it is now: at its recorded path, or else next to the stored run.
@@ -31,14 +32,30 @@ pub(crate) fn warn_if_edited(scenario: &Scenario) {
     }
 }
 
-/// Warns of the fields that the runs of a scenario have read in vain. If it has not run itself, it runs from `seed`.
-pub(crate) fn warn_of_slips(ready: &Prepared, seed: u64) {
+/// Warns of the slips that the verdict of a run does not name. One of them may be why it has failed.
+pub(crate) fn warn_of_slips(finished: &Finished) {
+    let slips = finished.observations.slips.iter();
+    slips.filter(|slip| !finished.verdict.reasons.contains(slip)).cloned().for_each(warn_once);
+}
+
+/// Makes a sweep vacuous if its script has a slip, as a hunt would be. If the scenario has not run itself, because its
+/// seeds were drawn or recorded, it runs from `seed`.
+pub(crate) fn review_sweep(ready: &Prepared, seed: u64, report: &mut SweepReport) {
     let harness = ready.harness();
     let Some(watcher) = harness.watcher().filter(|_| !interrupt::is_set()) else { return };
+    // A slip can hide a failure, but takes nothing from one that has happened.
+    let expect = &ready.scenario().file.expect;
+    if report.verdict != VerdictKind::Pass || expect.violates.is_some() || expect.stalls.is_some() {
+        return;
+    }
     if watcher.usage().is_empty() {
         ready.run(seed, RunOptions::default());
     }
-    watcher.slips(&watcher.usage(), ready.scenario().file.nodes).into_iter().for_each(warn_once);
+
+    let slips = watcher.slips(&watcher.usage(), ready.scenario().file.nodes);
+    if !slips.is_empty() {
+        (report.verdict, report.reasons) = (VerdictKind::Vacuous, slips);
+    }
 }
 
 /// A stored run that `replay` has brought up to date.

@@ -222,6 +222,7 @@ class Definition {
       timeLimit: wholeNumber("timeLimit", timeLimit ?? 100 * Math.max(timeout, 100), TIME_MAX),
       scenario: keys,
       places: this.functions.map(place),
+      texts: this.functions.map(String),
       place: placeOf(/\bprotocol\s*\(/) ?? { line: 1, column: 1 },
     };
   }

@@ -60,10 +60,17 @@ class Instance {
     this.readVariables = readVariables;
     this.firstValues = this.readVariables();
     this.functions = paths.map((path) => follow(written, path));
-    freezeAll(values);
+    this.patterns = [...freezeAll(values)].filter((value) => value instanceof RegExp);
+    for (const [name, ...keys] of compared) {
+      const value = keys.reduce((part, key) => part?.[key], values[globals.indexOf(name)]);
+      native.compared(value, [name, ...keys].join("."));
+    }
   }
 
   checkVariables() {
+    if (this.patterns.length > 0 && this.patterns.some((pattern) => pattern.lastIndex !== 0)) {
+      throw new Error("a global pattern remembers its last match for all nodes: leave out its flag `g` or `y`");
+    }
     const values = this.readVariables();
     for (let index = 0; index < values.length; index++) {
       if (Object.is(values[index], this.firstValues[index])) continue;
@@ -91,22 +98,8 @@ let cluster;
 function functionAt(index, isRepeat) {
   // The last handler may have ended at a limit or an open choice, which not even `finally` sees.
   isInHandler = false;
+  if (instance.patterns.length > 0) for (const pattern of instance.patterns) pattern.lastIndex = 0;
   return isRepeat ? follow(runTop().written, paths[index]) : instance.functions[index];
-}
-
-/**
- * A copy would have the value of a getter, and lose its code.
- * @param {any} value
- * @param {string} path
- */
-function checkGetters(value, path, seen = new Set()) {
-  if (!isPlainObject(value) || native.isView(value) || seen.has(value) || seen.size > 100) return;
-  seen.add(value);
-  for (const [key, { get, value: part }] of Object.entries(Object.getOwnPropertyDescriptors(value)).slice(0, 100)) {
-    const why = "found a getter, expected a function outside of the state";
-    if (get) throw new Error(`\`${path}.${key}\` cannot be copied: ${why}`);
-    checkGetters(part, `${path}.${key}`, seen);
-  }
 }
 
 /**
@@ -116,7 +109,6 @@ function checkGetters(value, path, seen = new Set()) {
 function started(start, cx) {
   const state = start(cx);
   checkArgument(isPlainObject(state), "the result of `start`", state, "the state of the node, as a plain object");
-  checkGetters(state, "node");
   return state;
 }
 
@@ -146,11 +138,15 @@ let roles;
 const host = {
   unpack,
   freeze,
+  freezeFields,
+  accessorOf,
+  /** @type {(object: object, key: PropertyKey, value: unknown) => boolean} */
+  setOwn: (object, key, value) => Reflect.set(Object.create(null), key, value, object),
   viewOf: (/** @type {object} */ value) => (LongCollection.is(value) ? LongCollection.view(value) : undefined),
   /** @type {(view: unknown, length: number, isExplaining: boolean) => unknown[]} */
   longArray: (view, length, isExplaining) => new OwnProxy([], new LongArray(view, length, isExplaining)),
-  longSet: (/** @type {unknown} */ view) => Object.setPrototypeOf(new LongCollection(view), LONG_SET),
-  longMap: (/** @type {unknown} */ view) => Object.setPrototypeOf(new LongCollection(view), LONG_MAP),
+  longSet: (/** @type {unknown} */ view) => setPrototypeOf(new LongCollection(view), LONG_SET),
+  longMap: (/** @type {unknown} */ view) => setPrototypeOf(new LongCollection(view), LONG_MAP),
   toSet: (/** @type {unknown[]} */ items) => new Set(items),
   toMap: (/** @type {[unknown, unknown][]} */ entries) => new Map(entries),
 
@@ -214,4 +210,5 @@ const host = {
 };
 
 observeMisses();
+addGuards();
 buildSandbox({ protocol });

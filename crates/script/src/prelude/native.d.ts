@@ -25,11 +25,18 @@ declare const native: {
   set(view: unknown, key: unknown, value: unknown): boolean;
   remove(view: unknown, key: unknown): boolean;
   whole(view: unknown): any;
-  isView(value: unknown): boolean;
   /** Returns nothing unless the value is a view. */
   keys(value: unknown): string[] | undefined;
   missed(owner: string, word: number): void;
   endAllChainsIn(last: object): void;
+
+  /** Returns nothing unless the value is a view. */
+  isFrozen(value: unknown): boolean | undefined;
+  freeze(value: unknown): void;
+  alter(value: unknown, name: string): void;
+  compared(value: unknown, name: string): void;
+  /** Returns whether the running line of the script adds something to a string. */
+  joinsText(): boolean;
 
   disks(): unknown[];
   history(): unknown;
@@ -40,3 +47,5 @@ declare const native: {
 
 /** The names that stand in the script. */
 declare const words: string[];
+/** The paths such as `ROLES.leader` that it compares with something. */
+declare const compared: string[][];

@@ -3,6 +3,8 @@
 
 /** A script must not make one, because nobody could copy it. */
 const OwnProxy = Proxy;
+/** A script gets those of `guards.js`. */
+const { defineProperty, freeze: freezeFields, setPrototypeOf } = Object;
 
 /** Whether a handler is running. Only then is there a node with a clock. */
 let isInHandler = false;
@@ -43,9 +45,9 @@ function freeze(object) {
   const prototype = Object.getPrototypeOf(object);
   const frozen = prototype === Set.prototype ? FROZEN_SET : prototype === Map.prototype ? FROZEN_MAP : undefined;
   if (frozen && object !== frozen && !Object.hasOwn(object, "size") && Object.isExtensible(object)) {
-    Object.setPrototypeOf(object, frozen);
+    setPrototypeOf(object, frozen);
   }
-  return Object.freeze(object);
+  return freezeFields(object);
 }
 
 /** @type {Set<unknown>} All that belongs to the language. */
@@ -61,7 +63,8 @@ function freezeAll(values) {
     const value = open.pop();
     if (Object(value) !== value || seen.has(value) || language.has(value)) continue;
 
-    const object = freeze(/** @type {object} */ (value));
+    // Even `replace` writes to the `lastIndex` of its pattern.
+    const object = value instanceof RegExp ? Object.seal(value) : freeze(/** @type {object} */ (value));
     seen.add(object);
     // What comes after `Object.prototype` must stay able to pass new fields on to their objects.
     if (object !== Object.prototype) open.push(Object.getPrototypeOf(object));
@@ -90,7 +93,7 @@ function allowOwn(prototype, keys) {
       get: () => inherited,
       set(value) {
         if (Object.isFrozen(this)) throw new TypeError(`'${key}' is read-only`);
-        Object.defineProperty(this, key, { value, writable: true, enumerable: true, configurable: true });
+        defineProperty(this, key, { value, writable: true, enumerable: true, configurable: true });
       },
     });
   }
@@ -138,7 +141,7 @@ function buildSandbox(globals) {
     }
   }
 
-  allowOwn(Object.prototype, ["constructor", "toString", "valueOf"]);
+  allowOwn(Object.prototype, Object.getOwnPropertyNames(Object.prototype).filter((key) => key !== "__proto__"));
   for (const { prototype } of [Error, TypeError, RangeError]) allowOwn(prototype, ["name", "message"]);
 
   // These are setters, which freezing does not stop.

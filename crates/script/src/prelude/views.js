@@ -28,8 +28,8 @@ class LongArray {
     const items = native.whole(this.view);
     items.forEach((/** @type {unknown} */ item, /** @type {number} */ index) => (target[index] = item));
     target.length = items.length;
-    Object.setPrototypeOf(this, null).view = undefined;
-    return Object.isFrozen(items) ? Object.freeze(target) : target;
+    setPrototypeOf(this, null).view = undefined;
+    return Object.isFrozen(items) ? freezeFields(target) : target;
   }
 
   /** @type {Required<ProxyHandler<any>>["get"]} */
@@ -40,7 +40,9 @@ class LongArray {
   }
 
   /** @type {Required<ProxyHandler<any>>["set"]} */
-  set(target, key, value) {
+  set(target, key, value, receiver) {
+    // An object that inherits from the array gets its own field.
+    if (!Array.isArray(receiver)) return Reflect.set(this.opened(target), key, value, receiver);
     if (key === "length" && value === this.length) return true;
     const isNext = isIndex(key) && Number(key) === this.length;
     if (!isNext && !(isIndex(key) && key in this.view)) return Reflect.set(this.opened(target), key, value);
@@ -131,8 +133,8 @@ function unpack(object) {
     : prototype === Map.prototype || prototype === FROZEN_MAP || prototype === LONG_MAP ? "Map" : undefined;
   if (!kind) return [`an object of the class ${object.constructor?.name || "without a name"}`];
 
-  const [key] = Object.keys(object);
-  if (key !== undefined) return [`a ${kind} with the field \`${key}\`, which is not one of its items`];
+  const [key] = Reflect.ownKeys(object);
+  if (key !== undefined) return [`a ${kind} with the field \`${String(key)}\`, which is not one of its items`];
   const view = LongCollection.is(object) && LongCollection.view(object);
   return view ? ["view", view] : [kind.toLowerCase(), [...object]];
 }
@@ -165,11 +167,10 @@ function observeMisses() {
   Object.setPrototypeOf(globalThis, null);
   native.endAllChainsIn(new OwnProxy(Object.create(null), Object.assign(Object.create(null), { get })));
 
-  // The interpreter would ask a view twice for each key, and a view keeps no attributes.
-  const { keys, values, entries, freeze: freezeObject } = Object;
+  // The interpreter would ask a view twice for each key.
+  const { keys, values, entries } = Object;
   Object.keys = (/** @type {any} */ object) => native.keys(object) ?? keys(object);
   Object.values = (/** @type {any} */ object) => native.keys(object)?.map((key) => object[key]) ?? values(object);
   Object.entries = (/** @type {any} */ object) =>
     native.keys(object)?.map((key) => /** @type {[string, any]} */ ([key, object[key]])) ?? entries(object);
-  Object.freeze = (/** @type {any} */ object) => (native.isView(object) ? object : freezeObject(object));
 }
