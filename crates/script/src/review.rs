@@ -109,9 +109,7 @@ impl Watcher for Program {
         self.script.slips(usage, &all, nodes, counted).slips
     }
 
-    fn begin_run(&self) {}
-
-    fn slips_of_run(&self, nodes: u32) -> Vec<String> {
+    fn proven_slips(&self, nodes: u32) -> Vec<String> {
         // A probe only collects what its runs use.
         if self.watched.is_some() {
             return Vec::new();

@@ -60,10 +60,8 @@ pub trait Watcher: Send + Sync + RefUnwindSafe {
     fn review(&self, usage: &Usage, nodes: u32) -> Review;
     /// Returns only the [`Review::slips`], because a few runs need not reach every handler.
     fn slips(&self, usage: &Usage, nodes: u32) -> Vec<String>;
-    /// Begins to watch one run on this thread.
-    fn begin_run(&self);
-    /// Returns the slips that this run proves by itself. That takes no further run.
-    fn slips_of_run(&self, nodes: u32) -> Vec<String>;
+    /// Returns the slips that the runs so far prove. That takes no further run.
+    fn proven_slips(&self, nodes: u32) -> Vec<String>;
 }
 
 /// A watcher as a part of a description. It makes no difference to a run, so all are equal.

@@ -54,8 +54,6 @@ impl Prepared {
             inspection: options.inspection.clone(),
             ..Monitor::default()
         });
-        let watch = self.harness().design.and_then(|design| design.watch);
-        watch.iter().for_each(|watch| watch.0.begin_run());
         let (outcome, places) = monitor.settle(|| {
             monitor.inputs.replace(options.inputs.then(Default::default));
             monitor.work.set(0);
@@ -74,7 +72,9 @@ impl Prepared {
         });
 
         let mut run = self.with_limits(self.judged(outcome));
-        run.observations.slips = watch.map(|watch| watch.0.slips_of_run(self.scenario.file.nodes)).unwrap_or_default();
+        if let Some(watcher) = self.harness().watcher() {
+            run.observations.slips = watcher.proven_slips(self.scenario.file.nodes);
+        }
         // A slip can hide a violation, but takes nothing from one that has happened as expected.
         let is_clean = run.summary.ending == Ending::Completed && run.verdict.kind == VerdictKind::Pass;
         if is_clean && !run.observations.slips.is_empty() {
