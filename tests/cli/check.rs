@@ -78,7 +78,8 @@ fn what_is_undecided_among_all_models_is_an_exit_code() {
     let all = splitbrain(&["check", &path, "--consistency", "all", "--steps", "150"]);
     assert_eq!(all.code, 4, "{}", all.out);
     assert!(all.out.contains("\nholds      ") && all.out.contains("\nundecided  "), "{}", all.out);
-    assert_eq!(splitbrain(&["check", &path, "--consistency", "all"]).code, 0);
+    // With enough steps, one of the models is violated.
+    assert_eq!(splitbrain(&["check", &path, "--consistency", "all"]).code, 1);
     assert_eq!(splitbrain(&["check", &path, "--steps", "150", "--consistency", "serializable"]).code, 4);
 }
 

@@ -117,7 +117,7 @@ fn a_small_disorder_that_does_not_matter_is_only_mentioned() {
 fn what_is_not_checked_is_mentioned() {
     let json = timed("0 invoke write 1 1; 0 ok write 1 1; 1 invoke read null 2; 1 ok read 1 2");
     check(json.replace("time", "trace"), &[], 0, "ignored    trace: `--field`");
-    check(timed("0 ok write 1 1; 1 ok read null 2"), &[], 0, "the history has no `invoke`");
+    check(timed("0 ok write 1 1; 1 ok read null 2"), &[], 4, "the history has no `invoke`");
     let log: String = STALE.lines().map(|line| format!("INFO jepsen.util - {line}\n")).collect();
     check(log.replace("1 :ok :read 1", "1"), &[], 5, "1 unknown line; the first is line 6");
 }

@@ -36,7 +36,7 @@ fn a_file_of_edn_gets_a_table() {
     assert_eq!(strongest_of(&judged), [Model::Pram, staleness[0], staleness[1]], "{table}");
     assert!(table.contains("\ncausal                  violated   WriteCOInitRead, lines 2, 4, 6, 8, 10\n"), "{table}");
     assert!(table.ends_with("\nstrongest: pram, bounded-staleness=70ns, bounded-staleness=1"), "{table}");
-    assert_eq!(kind_of_all(&judged), VerdictKind::Pass);
+    assert_eq!(kind_of_all(&judged), VerdictKind::Violated);
     let causal = judged.iter().find(|judgement| judgement.model == Model::Causal).unwrap();
     let told = lines(causal.model, &causal.verdict);
     assert_eq!(told[..2], ["causal: violated: WriteCOInitRead", "  process 0 wrote 1 to x (line 2)"]);

@@ -75,13 +75,10 @@ pub(super) fn require_no_key_in_values(history: &History) -> Result<(), BadLine>
     Err(BadLine { line: read.line, message: message.to_owned() })
 }
 
-/// Returns the verdict that contradicts this one, if it is definite.
-pub(super) fn opposite(verdict: VerdictKind) -> Option<VerdictKind> {
-    match verdict {
-        VerdictKind::Pass => Some(VerdictKind::Violated),
-        VerdictKind::Violated => Some(VerdictKind::Pass),
-        _ => None,
-    }
+/// Returns whether only one of two readings of a history has a violation.
+pub(super) fn contradict(one: VerdictKind, other: VerdictKind) -> bool {
+    let are_judged = ![one, other].contains(&VerdictKind::Vacuous);
+    are_judged && (one == VerdictKind::Violated) != (other == VerdictKind::Violated)
 }
 
 /// A history, and its verdict without the unknown fields.
@@ -94,7 +91,11 @@ pub(super) struct Judged<'j> {
 impl Judged<'_> {
     /// Fails if an unknown field could reverse the verdict.
     pub fn require_certainty(&self, source: &mut Source) -> Result<(), String> {
-        let Some(opposite) = opposite(self.verdict) else { return Ok(()) };
+        // A history without calls is undecided where it would pass with them.
+        let is_open = self.verdict == VerdictKind::Undecided && !self.lacks_calls();
+        if is_open || self.verdict == VerdictKind::Vacuous {
+            return Ok(());
+        }
 
         for (plain, field) in &self.loaded.notes.layout.unknown {
             let name = splitbrain_report::text::run::quoted(plain);
@@ -111,7 +112,9 @@ impl Judged<'_> {
             for meaning in [Meaning::Process, Meaning::Key, Meaning::Time].into_iter().filter(|m| self.fits(field, *m))
             {
                 let guess = NamedField { meaning, name: plain.clone() };
-                if !source.can_be_read_again() || self.verdict_with(guess, source) == Some(opposite) {
+                if !source.can_be_read_again()
+                    || self.verdict_with(guess, source).is_some_and(|other| contradict(self.verdict, other))
+                {
                     let order = if meaning == Meaning::Time { " --order time" } else { "" };
                     let meaning = meaning.word();
                     return refusal(&format!("is the {meaning}"), &format!("--field {meaning}={name}{order}"));
@@ -134,11 +137,15 @@ impl Judged<'_> {
         self.loaded.notes.layout.missing.contains(&meaning)
     }
 
+    fn lacks_calls(&self) -> bool {
+        matches!(&self.loaded.content, Content::Operations(history) if history.lacks_calls)
+    }
+
     /// Without calls, real time is not checked.
     fn may_show_stale_read(&self, field: &UnknownField) -> bool {
-        let lacks_calls = matches!(&self.loaded.content, Content::Operations(history) if history.lacks_calls);
         let is_time = (field.may_be_time || field.may_hold_times) && (field.varies || !self.lacks(Meaning::Time));
-        self.verdict == VerdictKind::Pass && lacks_calls && is_time && self.options.order != Some(Order::Lines)
+        let is_ordered = self.options.order == Some(Order::Lines);
+        self.verdict != VerdictKind::Violated && self.lacks_calls() && is_time && !is_ordered
     }
 
     /// Without types, an operation that has ended counts as successful.

@@ -99,7 +99,7 @@ impl<'f> HistoryFile<'f> {
         let other = select::check(loaded, self.options)?.report.kind;
         loaded.content = by_lines;
 
-        if fields::opposite(verdict) == Some(other) {
+        if fields::contradict(verdict, other) {
             return Err(format!(
                 "{}:{line}: the times contradict the order of the lines: the verdict is `{verdict}` by lines, but \
                  `{other}` by time. Use `--order time` to sort the events, or `--order lines` if the clocks are wrong",

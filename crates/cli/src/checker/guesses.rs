@@ -6,6 +6,7 @@ use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
 use splitbrain_core::text::sheet::Sheet;
 use splitbrain_report::history::linearizability::Checked;
+use splitbrain_scenario::VerdictKind;
 
 /// The maximum length of a value in a hint, in bytes.
 const VALUE_MAX: usize = 40;
@@ -44,10 +45,19 @@ pub(super) fn of_total(checked: &mut Checked) {
     add(checked, "guess", "the most frequent total is a guess: give the right one with `--initial`".to_owned());
 }
 
-/// Says that the history does not show when operations began.
-pub(super) fn of_calls(checked: &mut Checked) {
+/// Says that the history does not show when operations began. `needs_times` says whether the model depends on that.
+pub(super) fn of_calls(checked: &mut Checked, needs_times: bool) {
     let guess = "each operation may have begun right after the previous one of its process";
-    add(checked, "guess", format!("the history has no `invoke`, so {guess}; a stale read can pass"));
+    add(checked, "guess", format!("the history has no `invoke`, so {guess}"));
+
+    // The guess is the most lenient one, so only a violation is certain.
+    if checked.kind == VerdictKind::Pass && needs_times {
+        checked.kind = VerdictKind::Undecided;
+        checked.json["verdict"] = json!(checked.kind);
+        let why =
+            "undecided: the model holds only by that guess, under which a stale read passes: record each `invoke`";
+        checked.lines.push(why.to_owned());
+    }
 }
 
 /// In which sense nobody wrote a value.

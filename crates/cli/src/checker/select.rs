@@ -74,6 +74,17 @@ pub(super) fn check(loaded: &mut Loaded, options: &CheckOptions) -> Result<Check
     Ok(CheckedFile { report, graph: check.graph, page: None })
 }
 
+/// Returns whether a check depends on when operations began.
+fn needs_times(model: Option<DataType>, consistency: Option<Consistency>) -> bool {
+    use weak::Model::{BoundedStaleness, Eventual, Linearizable};
+    match (model, consistency) {
+        (None, _) => false,
+        (Some(DataType::Workload(Workload::Bank | Workload::UniqueIds | Workload::TotalQueue)), _) => false,
+        (_, Some(Consistency::Weak(model))) => matches!(model, Linearizable | BoundedStaleness(_) | Eventual(_)),
+        _ => true,
+    }
+}
+
 /// Turns a pass into a vacuous result if no operation has observed anything.
 fn unless_vacuous(mut checked: Checked, observes: bool) -> Checked {
     if checked.kind == VerdictKind::Pass && !observes {
@@ -148,7 +159,7 @@ impl Check<'_> {
             guesses::of_model(&mut checked, model);
         }
         if history.lacks_calls {
-            guesses::of_calls(&mut checked);
+            guesses::of_calls(&mut checked, needs_times(model, self.consistency));
         }
         if model == Some(BANK) && options.initial.is_none() && self.total.is_none() {
             guesses::of_total(&mut checked);

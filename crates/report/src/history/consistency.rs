@@ -70,17 +70,17 @@ pub fn all(judged: &[Judgement]) -> Checked {
     Checked { kind, lines: table(judged), json }
 }
 
-/// Returns the verdict on the question which models hold: undecided if one of them is, violated if none holds,
-/// otherwise pass. Eventual consistency may be undecided, because a history may contain nothing that must converge.
+/// Returns the worst verdict on any model. Eventual consistency may be undecided, because a history may contain nothing
+/// that must converge.
 pub fn kind_of_all(judged: &[Judgement]) -> VerdictKind {
     let is_open = |judgement: &Judgement| {
         let may_be = matches!(judgement.model, Model::Eventual(_));
         !may_be && matches!(judgement.verdict, Verdict::Undecided(_))
     };
-    if judged.iter().any(is_open) {
-        VerdictKind::Undecided
-    } else if strongest_of(judged).is_empty() {
+    if judged.iter().any(|judgement| matches!(judgement.verdict, Verdict::Violated(_))) {
         VerdictKind::Violated
+    } else if judged.iter().any(is_open) {
+        VerdictKind::Undecided
     } else {
         VerdictKind::Pass
     }

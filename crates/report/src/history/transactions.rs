@@ -38,11 +38,13 @@ pub fn checked(history: &History, report: &Report, asked: Option<Model>) -> Chec
     let strongest: Vec<&str> = report.strongest().into_iter().map(Model::name).collect();
     let standing = match asked {
         Some(model) => report.standing(model),
+        None if applicable(history).iter().any(|model| report.standing(*model) == Standing::Violated) => {
+            Standing::Violated
+        }
         // As long as one model is undecided, so is the answer to which of them hold.
         None if applicable(history).iter().any(|model| report.standing(*model) == Standing::Undecided) => {
             Standing::Undecided
         }
-        None if strongest.is_empty() => Standing::Violated,
         None => Standing::Holds,
     };
     let kind = match standing {
