@@ -26,15 +26,14 @@ fn a_useless_answer_is_no_success() {
 }
 
 #[test]
-fn a_pass_says_if_the_run_was_too_short_to_judge_progress() {
+fn a_short_run_goes_on_until_progress_is_judged() {
     let scenario = "{protocol: raft, nodes: 3, plan: duplicate-everything, duration: 2s}";
     let short = run(scenario, &["--set", "run.after_faults=1s"]);
-    assert!(answer(&short).starts_with("Every guarantee that was checked held"), "{}", short.out);
-    assert!(short.value("unchecked").starts_with("progress: "), "{}", short.out);
+    assert!(answer(&short).starts_with("Every guarantee held") && !short.out.contains("unchecked"), "{}", short.out);
 
     let sweep =
         splitbrain(&["sweep", &file("short.yaml", scenario), "--set", "run.after_faults=1s", "--seeds", "0..3"]);
-    assert!(answer(&sweep).starts_with("Every guarantee that was checked held"), "{}", sweep.out);
+    assert!(answer(&sweep).starts_with("Every guarantee held"), "{}", sweep.out);
 
     let whole = run(scenario, &[]);
     assert!(answer(&whole).starts_with("Every guarantee held") && !whole.out.contains("unchecked"), "{}", whole.out);

@@ -99,7 +99,8 @@ fn a_varied_value_edits_the_file() {
     let sizes = chart("sizes", "leave-and-crash.yaml --vary nodes=3,5,7 --measure availability --seeds 0..5");
     assert_near(&sizes, &[0.52, 1.0, 1.0], 0.05);
 
-    let heal = chart("heal", "loss-heal-crash.yaml --vary faults[1].at=8s --measure availability --seeds 0..5");
+    let line = "loss-heal-crash.yaml --set transport=messages --vary faults[1].at=8s --measure availability";
+    let heal = chart("heal", &format!("{line} --seeds 0..5"));
     assert_near(&heal, &[0.311], 0.05);
 }
 
@@ -115,7 +116,7 @@ fn two_phase_commit_needs_four_messages_for_each_site_however_one_asks() {
 
 #[test]
 fn a_transaction_aborts_if_any_site_misses_a_message() {
-    let line = "2pc --set loss=0.05 --vary nodes=5,9,17 --measure abort-rate --seeds 0..10";
+    let line = "2pc --set loss=0.05 --set transport=messages --vary nodes=5,9,17 --measure abort-rate --seeds 0..10";
     let found = chart("aborts", line);
     assert_eq!(found.len(), 3);
 

@@ -72,8 +72,8 @@ fn loss_spares_the_clients_and_the_caption_says_so() {
 
     let here = folder("chart-loss");
     for (path, links) in [("loss", "between nodes, none on the links of clients"), ("network.loss", "on all links")] {
-        let ran =
-            in_folder(&here, &format!("chart raft --vary {path}=0.1,0.9 --vary clients=1,16 --seeds 0..3 --scale 1"));
+        let vary = format!("--vary {path}=0.1,0.9 --vary clients=1,16");
+        let ran = in_folder(&here, &format!("chart raft --set transport=messages {vary} --seeds 0..3 --scale 1"));
         assert_eq!(ran.code, 0, "{}", ran.err);
         let found: Vec<f64> = values(&here, "raft").iter().map(|row| row.3).collect();
         assert!(found[0] > 0.9 && found[1] < 0.1 && found[..2] == found[2..], "{found:?}");

@@ -81,7 +81,7 @@ fn a_second_vary_gives_series_and_each_measure_a_plot() {
 #[test]
 fn each_compared_scenario_keeps_its_own_settings() {
     let here = folder("chart-own-settings");
-    let options = "--measure availability --seeds 0..3 --scale 1";
+    let options = "--set transport=messages --measure availability --seeds 0..3 --scale 1";
     assert_eq!(in_folder(&here, &format!("chart raft/leader-crash echo --compare --name both {options}")).code, 0);
     assert_eq!(in_folder(&here, &format!("chart raft/leader-crash echo {options}")).code, 0);
     let both: Vec<f64> = values(&here, "both").iter().map(|row| row.3).collect();

@@ -132,7 +132,8 @@ fn a_chart_needs_no_file() {
     let common = ["chart", "echo", "--seeds", "0..2", "--html", "--scale", "3", "--out", out.to_str().unwrap()];
     let chart = |vary, metric| splitbrain(&[&common[..], &["--vary", vary, "--measure", metric]].concat());
     assert_eq!(chart("network.loss=0:0.3:0.1", "latency-p99").code, 0);
-    assert!(read_to_string(out.join("echo.csv")).unwrap().contains("measured,echo,0.3,"));
+    let table = read_to_string(out.join("echo.csv")).unwrap();
+    assert!(table.contains("measured,echo over TCP,0.3,") && table.contains("measured,echo without TCP,0.3,"));
     assert_eq!(read(out.join("echo.png")).unwrap()[16..20], 2880_u32.to_be_bytes());
     let page = read_to_string(out.join("index.html")).unwrap();
     assert!(page.contains("src=\"echo.svg\"") && page.contains("--measure latency-p99") && !page.contains("http"));
@@ -140,7 +141,7 @@ fn a_chart_needs_no_file() {
     assert!(chart("network.loss=0,0.1", "thruput").err.contains("--measure"));
     assert!(chart("nodes=3,5", "facts").err.contains("an argument of `facts` is missing"));
     let new = file("new-experiment", splitbrain(&["new", "--experiment"]).out);
-    assert!(splitbrain(&["validate", &new]).out.contains("an experiment of 6 points"));
+    assert!(splitbrain(&["validate", &new]).out.contains("an experiment of 12 points"));
 }
 
 /// Final reads of a whole store are not reads of a register, and sets are not transactions.

@@ -51,7 +51,13 @@ fn every_command_checks_or_names_each_key() {
     }
 
     for ((protocol, expect), command) in cases.iter().flat_map(|case| COMMANDS.map(|command| (case, command))) {
-        let ran = with("every-key", protocol, expect, command);
+        // A refusal names the limits, and hides what the command does with the other keys.
+        let mut ran = with("every-key", protocol, expect, command);
+        let mut expect = expect.clone();
+        if ran.err.contains("this limit cannot be judged") {
+            expect.as_object_mut().unwrap().retain(|key, _| !ran.err.contains(&format!("`expect.{key}`")));
+            ran = with("every-key", protocol, &expect, command);
+        }
         for key in expect.as_object().unwrap().keys() {
             let is_checked = match (key.as_str(), command.split(' ').next().unwrap()) {
                 ("holds" | "except" | "as-written", _) | ("reaches", "explore") | ("at-most", "shrink") => true,
@@ -79,7 +85,8 @@ fn a_hunt_keeps_its_plans_and_a_limit_from_the_command_line() {
         Vec::from_iter(report["plans"].as_array().unwrap().iter().map(|row| row["plan"].clone()))
     };
     assert!(plans(json!({})).len() > 30);
-    assert_eq!(plans(json!({ "blocks": { "while": "nap" } })), plans(json!({})));
+    let refused = hunt(json!({ "blocks": { "while": "nap" } }), "");
+    assert!(refused.code == 2 && refused.err.contains("--set expect.blocks=null"), "{}", refused.err);
     assert!(hunt(json!({}), " --set expect.leader-within=1ms -v").out.contains("violated leader-within"));
 }
 

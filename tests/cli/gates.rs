@@ -43,26 +43,30 @@ fn a_limit_can_have_a_metric_of_the_family() {
 }
 
 #[test]
-fn a_sweep_keeps_a_limit_and_a_swarm_says_that_it_does_not() {
+fn a_sweep_keeps_a_limit_and_a_swarm_refuses_it() {
     let seeds = ["--set", OUTAGE, "--seeds", "0..3"];
     assert_eq!(with_limit("sweep", "raft", "availability-at-least=99%", &seeds).code, 1);
 
     let ran = splitbrain(&["run", &file("gated-swarm", GATED), "--set", OUTAGE, "--swarm"]);
-    assert!(ran.code != 1 && ran.err.contains("set aside") && ran.err.contains("availability-at-least"), "{}", ran.err);
+    assert!(ran.code == 2 && ran.err.contains("availability-at-least"), "{}", ran.err);
 
     for (command, more) in [("run", "--swarm"), ("hunt", "--quiet")] {
         let ran = with_limit(command, "raft", "latency-p99-at-most=1ms", &[more]);
-        assert!(ran.code == 2 && ran.err.contains("use `sweep`"), "{}{}", ran.out, ran.err);
+        assert!(ran.code == 2 && ran.err.contains("a plain `sweep`"), "{}{}", ran.out, ran.err);
     }
 }
 
 #[test]
-fn a_chart_takes_a_scenario_whose_limit_brings_the_open_load() {
+fn a_chart_refuses_a_limit_that_it_cannot_judge() {
     let path = file("gated-chart", GATED);
     for metric in ["availability", "messages"] {
         let line =
             format!("chart {path} --set duration=1s --vary loss=0,0.1 --measure {metric} --seeds 0..1 --scale 1");
-        let ran = in_folder(&folder("gated-charts"), &line);
+        let refused = in_folder(&folder("gated-charts"), &line);
+        let advice = "--set expect.availability-at-least=null";
+        assert!(refused.code == 2 && refused.err.contains(advice), "{}", refused.err);
+
+        let ran = in_folder(&folder("gated-charts"), &format!("{line} {advice}"));
         assert_eq!(ran.code, 0, "{}", ran.err);
     }
 }
@@ -113,14 +117,15 @@ fn the_target_of_a_chart_is_kept_missed_or_undecided() {
 }
 
 #[test]
-fn a_slow_election_is_data() {
+fn a_slow_election_is_drawn_and_is_a_violation() {
     let settings = r#"--set nodes=5 --set latency=7ms..8ms --set heartbeat=75ms --set duration=20s"#;
     let crash = r#"--set faults=[{"crash":{"at":"5s","target":"leader"}}]"#;
     let question = "--distribution --measure leaderless --vary election_timeout=150ms..151ms --seeds 0..20";
 
     let line = format!("chart raft {settings} {crash} --scale 1 --quiet {question}");
-    let ran = in_folder(&folder("slow-election"), &line);
-    assert_eq!(ran.code, 0, "{}", ran.err);
+    let here = folder("slow-election");
+    let ran = in_folder(&here, &line);
+    assert!(ran.code == 1 && here.join("output/charts/raft.svg").exists(), "{}{}", ran.out, ran.err);
 
     let sweep = format!("sweep raft {settings} {crash} --set election_timeout=150ms..151ms --seeds 0..20");
     assert!(in_folder(&folder("slow-election"), &sweep).out.contains("violated"));

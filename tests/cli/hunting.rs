@@ -190,7 +190,8 @@ fn a_deaf_leader_is_no_excuse_once_it_is_deposed() {
     let limit_applies = |plan| {
         let changes = ["--set", "run.for=14s", "--set", "run.after_faults=0s"];
         let report = splitbrain(&[&["run", "raft", "--json", "--only-plan", plan][..], &changes].concat()).json();
-        report["checked"]["leader-elected"].as_u64() > Some(0)
+        // The limit applies once more in overtime, when every node hears again.
+        report["checked"]["leader-elected"].as_u64() > Some(1)
     };
     assert_eq!(["deaf-node", "deaf-predecessor"].map(limit_applies), [false, true]);
 }

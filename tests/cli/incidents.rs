@@ -183,7 +183,9 @@ fn a_slow_node_can_stay_connected() {
 fn a_planned_failover_breaks_no_rule_under_faults() {
     for coordinated in [false, true] {
         let config = json!({ "planned_failover": { "at": "1s", "coordinated": coordinated } });
-        let path = scenario("planned", ("redis-cache", 6), json!({ "config": config, "plan": "default" }));
+        // The plan crashes primaries, whose replication is asynchronous.
+        let more = json!({ "config": config, "plan": "default", "expect": { "except": ["writes-survive"] } });
+        let path = scenario("planned", ("redis-cache", 6), more);
         let ran = splitbrain(&["sweep", &path, "--seeds", "0..40"]);
         assert_eq!(ran.code, 0, "{}", ran.out);
     }

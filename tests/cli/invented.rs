@@ -69,7 +69,7 @@ fn a_varied_delay_is_the_edited_one() {
     let here = with_cases("delays");
     let chart = "chart set-delay.yaml --measure latency-p50 --seeds 0..2 --name it --scale 1 --quiet --vary";
     let last = |more: &str| {
-        assert_eq!(in_folder(&here, &format!("{chart} {more}")).code, 0);
+        assert_eq!(in_folder(&here, &format!("{chart} {more} --set expect.latency-p50-at-most=null")).code, 0);
         values(&here, "it").last().unwrap().3
     };
     let varied = last("faults[0].delay=20ms,60ms");

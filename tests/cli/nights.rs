@@ -153,7 +153,8 @@ fn a_merge_takes_what_shards_have_done_in_their_time_and_counts_it_once() {
 fn a_known_broken_limit_does_not_end_the_hunt() {
     let here = folder("known limit");
     let crash = json!({ "crash": { "at": "1s", "target": "leader", "for": "2s" } });
-    let scenario = json!({ "protocol": "raft", "nodes": 3, "faults": [crash], "expect": { "leader-within": "200ms" } });
+    let expect = json!({ "done-at-least": 1_000_000, "as-written": true });
+    let scenario = json!({ "protocol": "raft", "nodes": 3, "faults": [crash], "expect": expect });
     std::fs::write(here.join("s.json"), scenario.to_string()).unwrap();
 
     let hunt = "hunt s.json --no-shrink --failures known --allow-known --seeds";

@@ -84,7 +84,7 @@ fn the_subtitle_is_fixed_and_the_metadata_has_a_command_that_repeats_the_chart()
     in_folder(&here, "profile echo --set run.for=1s --seeds 0..1 --scale 1");
     let picture = read_to_string(here.join("output/profile/overview.svg")).unwrap();
     assert!(described(&picture).contains(&"command: splitbrain profile echo --set run.for=1s --seeds 0..1"));
-    assert!(picture.contains(" · deadline 1s · no TCP"), "{picture}");
+    assert!(picture.contains(" · deadline 1s · with and without TCP"), "{picture}");
 }
 
 #[test]

@@ -31,7 +31,8 @@ fn four_nodes_are_less_available_than_three() {
 #[test]
 fn two_phase_commit_aborts_unless_two_messages_of_each_site_arrive() {
     let options = "two-phase-commit --set loss=0.1 --set mix.audit=1 --vary nodes=3,6 --measure abort-rate";
-    near(&ask("aborts", &[], options).0, &[1.0 - 0.9_f64.powi(4), 1.0 - 0.9_f64.powi(10)], 0.03);
+    let (found, _) = ask("aborts", &[], &format!("{options} --set transport=messages"));
+    near(&found, &[1.0 - 0.9_f64.powi(4), 1.0 - 0.9_f64.powi(10)], 0.03);
 }
 
 #[test]
@@ -120,7 +121,7 @@ fn a_slow_cluster_is_not_called_down() {
 fn a_heat_map_shows_how_much_loss_raft_survives() {
     let options =
         "raft --set nodes=5 --heat --vary loss=0.1,0.9 --vary election_timeout=75ms..150ms,1s..2s --seeds 0..8";
-    let (found, _) = ask("heat", &[], options);
+    let (found, _) = ask("heat", &[], &format!("{options} --set transport=messages"));
     // A round trip succeeds with 0.81 or 0.01. There are 20 within the deadline, and two of four followers must answer.
     near(&found, &[1.0, 1.0, 0.0, 0.0], 0.02);
 }
@@ -238,11 +239,13 @@ fn more_keys_make_conflicts_between_transactions_rarer() {
 }
 
 #[test]
-fn a_chart_of_lost_writes_warns_of_other_violations() {
+fn a_chart_of_lost_writes_fails_for_other_violations() {
     let bug = r#"config.bugs=["vote-not-persisted"]"#;
     let options = format!("raft --set {bug} --vary crashed=1,2 --measure data-loss --seeds 3..6");
-    let (found, ran) = ask("unsafe", &[], &options);
-    assert_eq!(found, [0.0, 0.0]);
+    let here = folder("question-unsafe");
+    let ran = in_folder(&here, &format!("chart --quiet -v --scale 1 --name it {options}"));
+    assert_eq!(ran.code, 1, "{}", ran.err);
+    assert_eq!(Vec::from_iter(values(&here, "it").iter().map(|row| row.3)), [0.0, 0.0]);
     assert!(ran.out.contains("lose no write but violate a check, such as `durable-before-send`"), "{}", ran.out);
     assert!(ran.out.contains("worst run"), "{}", ran.out);
 }
@@ -366,6 +369,6 @@ fn an_option_in_per_cent_is_not_scaled_again() {
     assert_eq!(labels(&ran, "hash-ring"), ["5", "10"], "{}", ran.out);
 
     // A probability is a fraction, so its labels are scaled.
-    let (_, ran) = ask("slack", &[], &format!("{ring} --vary loss=0.05,0.1"));
+    let (_, ran) = ask("slack", &[], &format!("{ring} --set transport=messages --vary loss=0.05,0.1"));
     assert_eq!(labels(&ran, "hash-ring"), ["5 %", "10 %"], "{}", ran.out);
 }

@@ -83,7 +83,7 @@ fn an_endless_recovery_does_not_stop_a_chart_of_its_requests() {
 #[test]
 fn loss_moves_keys_only_through_false_evictions() {
     let options = "hash-ring --set evict_after=500ms --set run.for=3s --vary loss=0,0.9 --measure moved --seeds 0..8";
-    near(&ask("false-evictions", &[], options).0, &[0.0, 0.2], 0.03);
+    near(&ask("false-evictions", &[], options).0, &[0.0, 0.2, 0.0, 0.2], 0.03);
 }
 
 #[test]

@@ -71,9 +71,13 @@ impl Point {
 }
 
 fn chart(here: &Path, scenario: &Value, options: &str) -> Vec<Point> {
+    chart_with_code(0, here, scenario, options)
+}
+
+fn chart_with_code(code: i32, here: &Path, scenario: &Value, options: &str) -> Vec<Point> {
     std::fs::write(here.join("it.json"), scenario.to_string()).unwrap();
     let ran = in_folder(here, &format!("chart it.json --quiet --scale 1 {options}"));
-    assert_eq!(ran.code, 0, "{scenario} {options}: {}", ran.err);
+    assert_eq!(ran.code, code, "{scenario} {options}: {}", ran.err);
 
     let point = |line: &str| {
         let cells: Vec<&str> = line.split(',').collect();
@@ -92,7 +96,7 @@ fn availability(here: &Path, case: &Case, options: &str) -> Point {
 fn run_gives_the_sample_of_a_point() {
     for_each_case("run", |case, here| {
         let measures = "--measure availability --measure latency-p99 --measure unavailable";
-        let drawn = chart(here, &case.scenario(), &format!("{measures} --seeds 7..8"));
+        let drawn = chart(here, &case.scenario(), &format!("{measures} --set transport=messages --seeds 7..8"));
         let clients = &in_folder(here, "run it.json --seed 7 --set rate=20 --set deadline=1s --json").json()["clients"];
 
         let millis = |time: &Value| time.as_f64().unwrap() / 1e6;
@@ -150,7 +154,8 @@ fn slow_down(value: &mut Value) {
 #[ignore = "core: `.ci/run core` runs it"]
 fn ten_times_all_times_give_ten_times_the_latency_and_the_same_share() {
     for_each_case("scale", |case, here| {
-        let measures = "--measure availability --measure latency-p50";
+        // The timers of TCP would not grow with the others.
+        let measures = "--set transport=messages --measure availability --measure latency-p50";
         let usual = chart(here, &case.scenario(), measures);
         let mut scenario = in_folder(here, "validate it.json --resolved").json();
         slow_down(&mut scenario);
@@ -184,7 +189,9 @@ fn nothing_that_helps_lowers_the_availability() {
 fn the_availability_rises_with_the_deadline_also_below_the_timeout() {
     for_each_case("deadlines", |case, here| {
         let found = chart(here, &case.scenario(), "--measure availability --vary deadline=100ms,250ms,450ms,1s");
-        assert!(found.windows(2).all(|pair| pair[1].may_reach(pair[0])), "{case:?}: {found:?}");
+        for series in found.chunks(4) {
+            assert!(series.windows(2).all(|pair| pair[1].may_reach(pair[0])), "{case:?}: {found:?}");
+        }
     });
 }
 
@@ -227,7 +234,9 @@ fn erasing_all_copies_loses_writes_in_every_run_and_every_run_counts() {
 
         let found = chart(here, &scenario, "--measure data-loss --measure violations --seeds 0..5");
         assert!(found[0].value > 0.0 && found[0].samples == 5, "{case:?}: {found:?}");
-        let found = chart(here, &scenario, "--measure any-loss --measure availability --seeds 0..5");
+
+        // The runs that measure the availability violate a check, and no plot is about that.
+        let found = chart_with_code(1, here, &scenario, "--measure any-loss --measure availability --seeds 0..5");
         assert_eq!((found[0].value, found[0].samples, found[1].samples), (1.0, 5, 5), "{case:?}");
     });
 }

@@ -250,8 +250,10 @@ fn a_role_can_be_a_target() {
 }
 
 #[test]
-fn sites_that_wait_for_their_coordinator_are_a_result() {
-    let blocked = with_faults(&["run"], "2pc", &json!(["crash coordinator when Prepared"]));
+fn sites_that_wait_for_their_coordinator_are_a_result_if_that_is_expected() {
+    let crash = json!(["crash coordinator when Prepared"]);
+    assert_eq!(with_faults(&["run"], "2pc", &crash).code, 5);
+    let blocked = with_faults(&["run", "--set", "expect.in-doubt-at-least=1s"], "2pc", &crash);
     assert!(blocked.code == 0 && blocked.out.contains("blocked, in doubt"), "{}", blocked.out);
 
     // Here no transaction ever begins.

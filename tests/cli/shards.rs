@@ -51,8 +51,9 @@ fn a_merged_sweep_is_that_of_one_machine() {
         ),
         ("sweep paxos --swarm --plan default --seeds 0..9".to_owned(), 0),
         ("sweep echo --set nodes=2 --set expect.violates=no-panic --seeds 0..5".to_owned(), 1),
-        // Four seeds cannot show all faults of `plans/swarm`.
-        ("sweep scenarios/echo raft/bugs/identical-timeouts --seeds 0..4".to_owned(), 5),
+        ("sweep scenarios/echo raft/bugs/identical-timeouts --seeds 0..4".to_owned(), 0),
+        // These runs end before their time limits are judged.
+        ("sweep raft --set run.for=400ms --set run.after_faults=0s --seeds 0..4".to_owned(), 5),
     ];
     for (words, code) in sweeps {
         let place = folder("merged-sweep");

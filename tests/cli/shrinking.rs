@@ -153,13 +153,13 @@ fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
 fn a_lost_leadership_is_told_with_its_times() {
     let command = "shrink raft --seed 8 --swarm --only-plan lag-one --bug heartbeat-resets-no-timer";
     let shrunk = crate::charting::in_folder(&crate::folder("lost"), command).out;
-    assert!(shrunk.contains("n1 led only from 197ms to 422ms"), "{shrunk}");
+    assert!(shrunk.contains("n2 led only from 453ms to 660ms"), "{shrunk}");
 
-    assert!(shrunk.contains("MISTAKE n2 leaves something out: a correct node also restarts its election timer"));
+    assert!(shrunk.contains("MISTAKE n1 leaves something out: a correct node also restarts its election timer"));
     let last = [
-        "0.406s  n2 hears that n1 leads term 1",
-        "0.419s  the election timer of n2 fires",
-        "0.422s  n1 hears that n2 asks for votes",
+        "0.607s  n1 hears that n2 leads term 2",
+        "0.657s  the election timer of n1 fires",
+        "0.660s  n2 hears that n1 asks for votes",
     ];
     assert!(last.map(|step| shrunk.rfind(step).expect(&shrunk)).is_sorted(), "{shrunk}");
 }

@@ -49,7 +49,7 @@ fn one_chart_shows_what_loss_does_with_and_without_tcp() {
     assert!((0.4..0.8).contains(&found[4]) && (0.05..0.35).contains(&found[5]), "{found:?}");
     assert!(ran.out.contains("loss hits packets under TCP, and otherwise whole messages"), "{}", ran.out);
 
-    let (ran, _) = chart("plain", "raft --vary loss=0.1 --set duration=1s --seeds 0..1");
+    let (ran, _) = chart("plain", "raft --set transport=messages --vary loss=0.1 --set duration=1s --seeds 0..1");
     assert!(ran.out.contains("no TCP, so loss hits whole messages"), "{}", ran.out);
 }
 
@@ -57,7 +57,8 @@ fn one_chart_shows_what_loss_does_with_and_without_tcp() {
 fn a_comparison_names_the_series_over_tcp_and_keeps_its_warm_up() {
     let (ran, _) =
         chart("mixed", "raft/like-etcd multi-paxos --compare --set duration=6s --vary loss=0.1 --seeds 0..1");
-    assert!(ran.out.contains("TCP only for raft/like-etcd") && ran.out.contains(" to 5s until 6s"), "{}", ran.out);
+    let with_tcp = "TCP only for multi-paxos over TCP and raft/like-etcd";
+    assert!(ran.out.contains(with_tcp) && ran.out.contains(" to 5s until 6s"), "{}", ran.out);
 }
 
 /// The real NATS serves 95 %.

@@ -11,7 +11,7 @@ const QUICK: &str = "--set run.for=3s --scale 1 --name it";
 #[test]
 fn a_heat_map_is_the_same_from_options_and_from_a_short_file() {
     let here = folder("chart-heat");
-    let vary = "--vary loss=0:0.5:0.25 --vary election_timeout=75ms..150ms,300ms..600ms";
+    let vary = "--set transport=messages --vary loss=0:0.5:0.25 --vary election_timeout=75ms..150ms,300ms..600ms";
     let ran = in_folder(&here, &format!("chart raft --heat {vary} --seeds 0..2 {QUICK}"));
     assert_eq!(ran.code, 0, "{}", ran.err);
     let table = ran.out.lines().skip_while(|line| !line.starts_with("election timeout"));
@@ -24,7 +24,7 @@ fn a_heat_map_is_the_same_from_options_and_from_a_short_file() {
     assert!(cells.len() == 12 && cells.iter().all(|cell| shown.iter().any(|text| text == cell)), "{shown:?}");
 
     let file = json!({
-        "scenario": { "protocol": "raft", "nodes": 3, "run": { "for": "3s" } },
+        "scenario": { "protocol": "raft", "nodes": 3, "run": { "for": "3s" }, "network": { "transport": "messages" } },
         "x": { "path": "loss", "values": "0:0.5:0.25" },
         "y": { "path": "election_timeout", "values": ["75ms..150ms", "300ms..600ms"] },
         "seeds": "0..2",

@@ -130,6 +130,14 @@ def troubles(d: Draw, protocol: str, config: Json, length: float) -> list[Json]:
     return faults
 
 
+def links(d: Draw, faults: list[Json]) -> Json:
+    """What the network is like without faults. Half of the scenarios have only a latency."""
+    is_tcp = d.coin(0.3) and not any("hold" in fault for fault in faults)
+    choices: Json = {"loss": d.share(0.001, 0.05), "bandwidth": f"{d.count(1, 10_000)}MB/s", "processing": d.time(0.0001, 0.002)}
+    chosen = {key: value for key, value in choices.items() if d.coin(0.4)} | ({"transport": "tcp"} if is_tcp else {})
+    return chosen if d.coin(0.5) else {}
+
+
 def scenario(protocol: str, number: int) -> Json:
     d = Draw(f"{protocol} {number}")
     d.base = d.count(100, 300) * 1000
@@ -142,7 +150,7 @@ def scenario(protocol: str, number: int) -> Json:
     workload = {"clients": d.count(1, 8), "keys": d.count(1, 8), "think": d.maybe(["0s", d.time(0.05, 3)], "0s"), "mix": {},
                 "roam": d.maybe(d.share(0.05, 1), 0), "timeout": d.us(timeout), "deadline": d.us(deadline)}
     return {"protocol": protocol, "nodes": len(nodes), "seeds": f"{number}..{number + 1}", "config": config, "plan": "calm",
-            "network": {"latency": d.span(0.01, 0.08), "order": d.choice(["reordering", "fifo"])},  # assumed: timeouts are long enough
+            "network": {"latency": d.span(0.01, 0.08), "order": d.choice(["reordering", "fifo"])} | links(d, faults),  # assumed: timeouts are long enough
             "disk": {"sync": d.maybe(d.span(0.003, 0.04), "0s")}, "workload": workload, "faults": faults,
             "run": {"for": d.us(length), "events": 1_000_000}}
 

@@ -67,7 +67,7 @@ const EFFECTS: &[(&str, &str, &str)] = &[
     ("bit-rot", "n2 fact Dropped { chunk: h1, corrupt: true }", "0.556000000  c1#2 is done: written to h1+1"),
     ("clock-jump", "0.060000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
     ("timeout", "0.020000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
-    ("clock-offset", "0.130000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
+    ("clock-offset", "0.140000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
     ("clock-drift", "0.076666667  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
     ("clock-strobe", "0.050000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
     ("clock-freeze", "0.170000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),

@@ -288,7 +288,7 @@ fn clients_go_on_for_as_long_as_the_scenario_says() {
     let with = run_changed("raft/happy-path.json", &[short[0], short[1], "run.after_faults=3s"], 1).summary;
     assert!(without.clients.done < 30 && with.clients.done > 300, "{} {}", without.clients.done, with.clients.done);
     assert!(without.time < Nanos::from_secs(3) && with.time > Nanos::from_secs(5), "{} {}", without.time, with.time);
-    assert!(checked(&without, "progress") == 0 && checked(&with, "progress") > 100);
+    assert!(without.overtime.is_some() && with.overtime.is_none() && checked(&with, "progress") > 100);
     assert!(checked(&with, "throughput") > 100);
 }
 

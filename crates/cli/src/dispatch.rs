@@ -60,7 +60,15 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
     let progress = (!cli.quiet).then_some(crate::shared::progress::show_slow_start as _);
     let stored = moved.as_ref().map_or(&[][..], |moved| std::slice::from_ref(&moved.failure));
     let tries_start = moved.as_ref().is_none_or(|moved| !moved.is_packed);
-    let catalog = Catalog { entries, built_in: bundle.files, stored, tries_start, needs_programs: true, progress };
+    let catalog = Catalog {
+        entries,
+        built_in: bundle.files,
+        stored,
+        has_one_reading: false,
+        tries_start,
+        needs_programs: true,
+        progress,
+    };
     match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),

@@ -113,6 +113,10 @@ fn unseen_violations(experiment: &Experiment, measured: &Measured) -> Option<Str
     let count = violated.len();
     Some(if experiment.plots().any(|plot| plot.file.metric.counts_violations()) {
         format!("{place}: under the load of another plot, {count} of {all} runs violate a check, such as `{check}`")
+    } else if !experiment.plots().any(|plot| plot.file.metric.counts_losses()) {
+        format!(
+            "{place}: {count} of {all} runs violate a check, such as `{check}`: repair that, or use `expect.except`"
+        )
     } else {
         format!(
             "{place}: {count} of {all} runs lose no write but violate a check, such as `{check}`: measure `violations`"

@@ -98,6 +98,9 @@ pub struct ExperimentFile {
     /// Whether this is a further plot of an experiment that has a control, or tests a law.
     #[serde(skip)]
     pub is_below_theory: bool,
+    /// Whether the series stay as they are, even if their loss has two readings.
+    #[serde(skip)]
+    pub has_one_reading: bool,
 }
 
 pub(crate) fn is_zero(time: &Nanos) -> bool {

@@ -31,6 +31,7 @@ mod needs;
 mod pooled;
 pub mod profile;
 mod question;
+mod readings;
 mod recorded;
 mod resume;
 mod schema;

@@ -7,7 +7,7 @@ use crate::file::{Axis, ChartKind, ExperimentFile, Plot, Series};
 use crate::short::text_of_value;
 use crate::target::Target;
 use crate::vary::{Place, ambiguous_name, chance, check_crashes, nodes_in, places};
-use crate::{control, defaults, measurable, needs, testable, wording};
+use crate::{control, defaults, measurable, needs, readings, testable, wording};
 use serde_json::{Map, Value};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::text::escape::QUOTE;
@@ -37,6 +37,8 @@ pub struct Experiment {
     pub entries: Vec<Entry>,
     /// What this plot adds to the scenarios for its metric, besides its load.
     pub additions: Vec<String>,
+    /// Whether a series that loses messages has become two: one over TCP, and one without.
+    pub has_two_readings: bool,
 }
 
 /// A point of the chart: a scenario that is run from every seed.
@@ -130,13 +132,11 @@ impl Experiment {
                 error.problems.into_iter().map(|found| Problem { at: None, ..found }.under("scenario")).collect(),
             )
         })?;
-        let axis = |key: &str, axis: &Option<Axis>| match axis {
-            Some(axis) => places(key, axis),
-            None => Ok(vec![Place::only()]),
-        };
-        let xs = axis("x", &strict.file.x).map_err(|problem| strict.error(vec![problem]))?;
-        let ys = axis("y", &strict.file.y).map_err(|problem| strict.error(vec![problem]))?;
-        let points = points(entries, &strict, &xs, &ys)?;
+        let (xs, ys) = axes(&strict)?;
+        let written = points(entries, &strict, &xs, &ys)?;
+        let has_two_readings = readings::split_series(&mut strict.file, &written);
+        let (xs, ys) = if has_two_readings { axes(&strict)? } else { (xs, ys) };
+        let points = if has_two_readings { points(entries, &strict, &xs, &ys)? } else { written };
         if let Metric::OfFamily(family) = &mut strict.file.metric {
             let unresolved = points.iter().find_map(|point: &Point| {
                 let why = family.resolve(&point.ready.measures()).err()?;
@@ -164,6 +164,7 @@ impl Experiment {
             points,
             entries: entries.to_vec(),
             additions: Vec::new(),
+            has_two_readings,
         };
         needs::apply(&mut experiment).map_err(|problem| strict.error(vec![problem]))?;
         if experiment.file.question.is_empty() {
@@ -264,6 +265,15 @@ impl Experiment {
     }
 }
 
+/// Returns the positions on the x axis and on the y axis.
+fn axes(strict: &Strict<ExperimentFile>) -> Result<(Vec<Place>, Vec<Place>), ScenarioError> {
+    let axis = |key: &str, axis: &Option<Axis>| match axis {
+        Some(axis) => places(key, axis).map_err(|problem| strict.error(vec![problem])),
+        None => Ok(vec![Place::only()]),
+    };
+    Ok((axis("x", &strict.file.x)?, axis("y", &strict.file.y)?))
+}
+
 /// Creates the experiment of the second plot, if the file has one.
 fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Box<Experiment>>, ScenarioError> {
     let Some(Plot { metric, measured, statistic, laws, below }) = strict.file.below.clone() else { return Ok(None) };
@@ -275,6 +285,8 @@ fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Bo
     file.is_below_theory = strict.file.tests_theory();
     file.statistic = statistic.or(file.statistic);
     file.controls.clear();
+    // All plots have the series of the first.
+    file.has_one_reading = true;
     (file.at_most, file.at_least) = (None, None);
     let kept: Vec<String> = all_laws(&file).map(|line| line.name.clone()).collect();
     file.tolerances.retain(|name, _| kept.contains(name));
@@ -346,6 +358,11 @@ fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> R
         if !place.apply(&mut scenario, &series.name)? {
             return Ok(None);
         }
+    }
+    // An axis may have replaced the whole network.
+    if let Some(transport) = series.set.get(readings::TRANSPORT).filter(|_| scenario["network"]["transport"].is_null())
+    {
+        set_value(&mut scenario, readings::TRANSPORT, transport.clone()).map_err(|why| Problem::at("", why))?;
     }
     needs::allow_deadline(file, &mut scenario).map_err(|why| Problem::at("", why))?;
     Ok(check_crashes(&scenario)?.then(|| scenario.to_string()))

@@ -6,8 +6,7 @@ use crate::file::ExperimentFile;
 use crate::load::Point;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::text::names::unknown;
-use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::checks::of_every_family;
 use splitbrain_registry::{Entry, FamilyInfo};
 use splitbrain_scenario::Problem;
 
@@ -54,7 +53,7 @@ fn family_of<'p>(point: &'p Point, entries: &[Entry]) -> Option<(&'p Point, Fami
 
 /// Returns the reason why no run of a point can violate a check: it does not exist, or it does not count.
 fn never_violated(file: &ExperimentFile, point: &Point, family: &FamilyInfo, name: &str) -> Option<String> {
-    let known: Vec<&str> = family.checks().chain(GENERIC).chain(LIVENESS).map(|invariant| invariant.name).collect();
+    let known: Vec<&str> = family.checks().chain(of_every_family()).map(|invariant| invariant.name).collect();
     if !known.contains(&name) {
         return Some(unknown("invariant", name, &known));
     }

@@ -315,7 +315,8 @@ fn run_for(
     let first = metrics.find(|metric| matches!(metric, Metric::OfFamily(_))).unwrap_or(&plots[0].file.metric);
     let finished = run_with(first);
     let (series, x) = (&experiment.file.series[point.series].name, &experiment.xs[point.x].1);
-    let failure = check(experiment, point, &finished, &format!("series `{series}`, x = {x}, seed {seed}")).err();
+    let position = if x.is_empty() { String::new() } else { format!("x = {x}, ") };
+    let failure = check(experiment, point, &finished, &format!("series `{series}`, {position}seed {seed}")).err();
 
     let requests = counted_requests(&experiment.file, &finished);
     let read = |plot: &&Experiment| match &plot.file.metric {
@@ -328,9 +329,7 @@ fn run_for(
             let loses_nothing = metric.counts_losses() && matches!(sample, Sample::Amount(0) | Sample::Outcome(false));
             let is_unseen = !any(Metric::counts_violations) && (loses_nothing || !any(Metric::counts_losses));
             let violated = match &finished.summary.ending {
-                Ending::Violated(violation) if is_unseen && !finished.is_only_late() => {
-                    Some(violation.invariant.to_owned())
-                }
+                Ending::Violated(violation) if is_unseen => Some(violation.invariant.to_owned()),
                 _ => None,
             };
             match violated {

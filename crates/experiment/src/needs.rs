@@ -5,7 +5,7 @@
 //! point, so `run` of that scenario gives its sample.
 
 use crate::Metric;
-use crate::file::ExperimentFile;
+use crate::file::{ChartKind, ExperimentFile};
 use crate::load::{Experiment, Point};
 use crate::short::text_of_value;
 use serde_json::{Map, Value, json};
@@ -49,6 +49,11 @@ pub(crate) fn allow_deadline(file: &ExperimentFile, scenario: &mut Value) -> Res
 
 /// Completes the points of a plot.
 pub(crate) fn apply(plot: &mut Experiment) -> Result<(), Problem> {
+    // A timeline shows the run that `run` makes of its scenario, unless it asks for a load.
+    if plot.file.chart == ChartKind::Timeline && plot.file.rate.is_none() && plot.file.deadline.is_none() {
+        return Ok(());
+    }
+
     let load = Load::of(plot)?;
     let (mut points, mut additions) = (Vec::new(), Vec::new());
     for point in &plot.points {
@@ -141,7 +146,9 @@ impl Load {
             if let Some(implied) = workload.rate.filter(|_| !point.ready.scenario().states(RATE)) {
                 changes.entry(RATE).or_insert(json!(implied));
             }
-            changes.insert("workload.operations".to_owned(), json!(usual.operations));
+            if workload.operations != usual.operations {
+                changes.insert("workload.operations".to_owned(), json!(usual.operations));
+            }
             changes.insert("workload.think".to_owned(), json!(usual.think));
         }
 
@@ -190,7 +197,7 @@ fn choose_clients(changes: &mut Changes, file: &ExperimentFile, point: &Point, i
     let lacks_kind = file.operation.as_ref().is_some_and(|kind| !workload.mix.contains_key(kind));
     let has_no_mix = workload.mix.is_empty() || scenario.has_plain_workload();
     if has_no_mix && (is_free && !is_plain || lacks_kind && (is_free || is_open)) {
-        let usual = point.ready.probing_operations().iter().copied();
+        let usual = point.ready.probing_operations().into_iter();
         changes.insert(MIX.to_owned(), usual.chain(file.operation.as_deref()).map(|kind| (kind, 1)).collect());
     }
     if !is_free {

@@ -5,6 +5,7 @@
 
 mod limits;
 mod stress;
+mod twins;
 
 pub use limits::{Limits, SERVING_MIN};
 pub use stress::Stress;
@@ -94,6 +95,8 @@ pub struct Subject {
     pub name: String,
     /// The scenario with the user's overrides.
     pub scenario: Scenario,
+    /// Whether it repeats the subject before it over TCP.
+    pub is_twin: bool,
 }
 
 /// The result of one run.
@@ -106,6 +109,8 @@ pub struct ProfiledRun {
     pub samples: Vec<Sample>,
     /// The check of safety that the run violates.
     pub violates: Option<&'static str>,
+    /// The time limit that the run misses, if it is safe.
+    pub misses: Option<&'static str>,
     /// Whether the run or one of its checks reached a limit.
     pub is_undecided: bool,
     /// A slip of its script, with which it shows nothing.
@@ -130,6 +135,11 @@ pub struct ProfilePoint {
 }
 
 impl ProfilePoint {
+    /// Returns the first run that misses a time limit.
+    pub fn slow_run(&self) -> Option<&ProfiledRun> {
+        self.runs.iter().find(|run| run.misses.is_some())
+    }
+
     /// Returns the samples of a gauge.
     pub fn samples(&self, gauge: Gauge) -> Vec<Sample> {
         self.runs.iter().map(|run| run.samples[gauge as usize]).collect()
@@ -206,9 +216,12 @@ impl Profile {
             return Err(format!("{} is a schedule, which takes no faults: expected a timed scenario", subject.name));
         }
 
+        let (subjects, stresses): (Vec<_>, Vec<_>) =
+            subjects.into_iter().flat_map(|subject| twins::readings(entries, subject)).unzip();
         let mut points = Vec::new();
         for stress in Stress::ALL {
-            for (subject, Subject { scenario, .. }) in subjects.iter().enumerate() {
+            let all = subjects.iter().enumerate();
+            for (subject, Subject { scenario, .. }) in all.filter(|(subject, _)| stresses[*subject].contains(&stress)) {
                 let levels = stress.levels(scenario.file.nodes).into_iter();
                 points.extend(levels.map(|level| ProfilePoint { subject, stress, level, runs: Vec::new() }));
             }
@@ -276,6 +289,11 @@ impl Profile {
         self.points.iter().filter(move |point| point.subject == subject && point.stress == stress)
     }
 
+    /// Returns the stresses under which a subject is measured.
+    pub fn stresses(&self, subject: usize) -> Vec<Stress> {
+        Stress::ALL.into_iter().filter(|stress| self.curve(subject, *stress).next().is_some()).collect()
+    }
+
     /// Returns the overrides that turn the file of a subject into the scenario of one run.
     pub fn overrides(&self, point: &ProfilePoint, seed: u64) -> Vec<String> {
         let scenario = &self.subjects[point.subject].scenario;
@@ -316,7 +334,7 @@ impl Profile {
         let changes = [
             (true, "run.survivors=all".to_owned()),
             (file.run.length != self.length, format!("run.for={}", self.length)),
-            (file.run.after_faults.is_some_and(|time| time > Nanos::ZERO), "run.after_faults=0s".to_owned()),
+            (file.run.after_faults.is_some(), "run.after_faults=null".to_owned()),
             (!file.failures.is_empty(), "failures={}".to_owned()),
             (file.plan.is_some(), "plan=null".to_owned()),
             (file.expect != checks.clone(), format!("expect={}", json!(checks))),
@@ -325,7 +343,7 @@ impl Profile {
     }
 
     fn ready(&self, point: &ProfilePoint, seed: u64) -> Result<Box<Prepared>, String> {
-        let Subject { name, scenario } = &self.subjects[point.subject];
+        let Subject { name, scenario, .. } = &self.subjects[point.subject];
         let changed = Scenario::parse_with_recovery(&scenario.text, &scenario.origin, &self.overrides(point, seed));
         changed.and_then(|changed| find(&self.entries, &changed)?.load(changed)).map_err(|error| {
             let (problem, stress) = (&error.problems[0], point.stress.describe(point.level));
@@ -345,6 +363,11 @@ impl Profile {
             _ => forbidden_fact(&finished.summary, &ready.scenario().file.expect).map(|_| "at-most"),
         };
 
+        let misses = match &finished.summary.ending {
+            Ending::Violated(violation) if violates.is_none() => Some(violation.invariant),
+            _ => None,
+        };
+
         let sample = |gauge: Gauge| match gauge {
             _ if is_undecided => Sample::Nothing,
             Gauge::Violations => Sample::Outcome(violates.is_some()),
@@ -360,6 +383,6 @@ impl Profile {
             _ => finished.observations.requests.latencies(),
         };
         let slip = finished.proven_slip().map(str::to_owned);
-        ProfiledRun { seed, samples, violates, is_undecided, slip, is_affected, latencies }
+        ProfiledRun { seed, samples, violates, misses, is_undecided, slip, is_affected, latencies }
     }
 }

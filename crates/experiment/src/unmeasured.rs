@@ -55,8 +55,8 @@ pub(crate) fn check(experiment: &Experiment, point: &Point, finished: &Finished,
 
     let metrics = || experiment.plots().map(|plot| &plot.file.metric);
     match &finished.summary.ending {
-        // A slow cluster is what a chart shows.
-        Ending::Violated(_) if finished.is_only_late() => Ok(()),
+        // The run is whole, so the chart can show it. Its violation is reported with it.
+        Ending::Violated(_) if finished.has_failed_at_end() => Ok(()),
         Ending::Violated(violation)
             if !metrics().any(|metric| metric.counts_violations() || metric.counts_losses()) =>
         {

@@ -189,7 +189,7 @@ fn finish(load: &Load, failure: &mut Failure) -> Box<Prepared> {
 /// Returns a changed scenario as it is after it was written to a file, which forgets how it has come about.
 pub fn as_if_read(scenario: &Scenario, file: &ScenarioFile) -> Option<Scenario> {
     let text = file.to_json().ok()?.to_string();
-    Scenario::parse(&text, &scenario.origin, &[]).ok()
+    Scenario::parse(&text, &scenario.origin, &[]).ok().map(Scenario::into_variant)
 }
 
 fn loaded(entry: &Entry, original: &Scenario, file: &ScenarioFile) -> Option<Box<Prepared>> {

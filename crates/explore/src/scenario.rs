@@ -209,8 +209,13 @@ fn conclude(
 
     let mut vacuous = missing(&file.expect, needed, &findings);
     vacuous.extend(findings.review.vacuous().cloned());
-    let bugs = bugs.into_iter().filter(|bug| bug.acted == 0);
-    vacuous.extend(bugs.map(|bug| format!("the planted bug `{}` never took effect", bug.bug)));
+    for BugCount { bug, acted } in bugs {
+        if acted == 0 {
+            vacuous.push(format!("the planted bug `{bug}` never took effect"));
+        } else if findings.report.violation.is_none() {
+            vacuous.push(format!("the planted bug `{bug}` needs time, disks or wider bounds to show: use `hunt`"));
+        }
+    }
     let idle = findings.idle_options.iter();
     vacuous.extend(idle.map(|(option, missing)| format!("`config.{option}` never acted: {missing} within the bounds")));
     if options.eventually && findings.waiting == 0 {

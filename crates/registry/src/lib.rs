@@ -9,8 +9,7 @@ use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
 use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::text::names::unknown;
-use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::checks::{WRITES_SURVIVE, of_every_family};
 use splitbrain_explore::{Explorable, Explored, Limits, Options, explore_scenario_with};
 use splitbrain_scenario::design::ScriptFile;
 use splitbrain_scenario::exercised::Exercised;
@@ -253,9 +252,23 @@ impl Entry {
         untested
     }
 
+    /// Lets the name of the protocol stand for a cluster that may lose acknowledged writes, as it does by design. A
+    /// scenario file must allow that itself.
+    #[must_use]
+    pub fn losing_writes(self) -> Self {
+        let usual = serde_json::json!({
+            "about": format!("A cluster runs {} with its default settings", self.name),
+            "protocol": self.name,
+            "nodes": self.sizes[0],
+            "expect": { "except": [WRITES_SURVIVE.name] },
+        });
+        Entry { usual_scenario: Some(Arc::new(usual)), ..self }
+    }
+
     /// Iterates over all checks that apply to the protocol.
     pub fn invariants(&self) -> impl Iterator<Item = &'static Invariant> {
-        self.family.checks().chain(GENERIC).chain(LIVENESS)
+        let is_own = |check: &Invariant| self.family.checks().any(|own| own.name == check.name);
+        self.family.checks().chain(of_every_family().filter(move |check| !is_own(check)))
     }
 
     /// Returns the plans of the default hunt. Some of them may not fit a given cluster.

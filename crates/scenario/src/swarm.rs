@@ -11,6 +11,7 @@ pub(crate) mod life_cycle;
 
 use crate::judge::observations::RunOptions;
 use crate::judge::outcome::{Divergence, Finished};
+use crate::judge::record::Record;
 use crate::load::aliases::full_path;
 use crate::load::overlay::{apply_override, apply_value, set_value};
 use crate::load::scenario::Scenario;
@@ -26,6 +27,7 @@ use splitbrain_core::design::Usage;
 use splitbrain_core::node::{Digest, Feature, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
 use std::hash::Hasher;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// Prepares a scenario.
@@ -282,13 +284,14 @@ impl Swarm {
         }
     }
 
-    /// Adds the user's checks to those of the features, which would replace them.
+    /// Adds the user's checks and exceptions to those of the features, which would replace them.
     fn keep_checks(&self, changes: &mut Map<String, Value>) {
-        let Some(Value::Array(holds)) = changes.get_mut("expect").and_then(|expect| expect.get_mut("holds")) else {
-            return;
-        };
-        for check in self.scenario.file.expect.holds.iter().map(|check| json!(check)) {
-            holds.extend((!holds.contains(&check)).then_some(check));
+        let expect = &self.scenario.file.expect;
+        for (key, written) in [("holds", &expect.holds), ("except", &expect.except)] {
+            let Some(Value::Array(checks)) = changes.get_mut("expect").and_then(|it| it.get_mut(key)) else { continue };
+            for check in written.iter().map(|check| json!(check)) {
+                checks.extend((!checks.contains(&check)).then_some(check));
+            }
         }
     }
 }
@@ -298,8 +301,13 @@ impl Seeded for Swarm {
         self.draw(seed).run(seed, options)
     }
 
-    fn allows_idle_faults(&self) -> bool {
-        self.plain.allows_idle_faults()
+    /// Features add their faults after all others.
+    fn chosen_faults(&self) -> Range<usize> {
+        Seeded::chosen_faults(&*self.plain).start..usize::MAX
+    }
+
+    fn waivers(&self) -> Record {
+        self.plain.waivers()
     }
 
     fn find_divergence(&self, seed: u64) -> Option<Divergence> {

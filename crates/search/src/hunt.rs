@@ -14,6 +14,7 @@ use job::{Job, RunResult, kind_of};
 use splitbrain_core::design::{Review, Usage};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
+use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::{Prepared, SeedRange};
@@ -43,6 +44,7 @@ mod walks;
 pub use candidates::{Candidate, ForServers, candidates};
 pub use cause::{Cause, FailureKind, are_losses};
 pub use covered::{Covered, LatestHunt};
+pub use extent::waivers;
 pub use filed::{Filed, Standing};
 pub use opening::EXPLORE;
 pub use rounds::Stop;
@@ -171,7 +173,10 @@ pub struct Hunt {
 impl Hunt {
     /// Returns the reasons why a hunt without a failure shows nothing.
     pub fn missing(&self) -> Vec<String> {
-        self.review.vacuous().cloned().chain(self.sometimes.missed()).collect()
+        let is_time_limit = |name: &&str| LIVENESS.iter().any(|limit| limit.name == *name);
+        let not_judged = self.exercised.idle_checks().filter(is_time_limit);
+        let not_judged = not_judged.map(|name| format!("every run ended before it could judge `{name}`"));
+        self.review.vacuous().cloned().chain(self.sometimes.missed()).chain(not_judged).collect()
     }
 
     /// Returns whether the hunt passes despite the failure with this index.

@@ -120,6 +120,8 @@ pub struct SweepReport {
     pub verdict: VerdictKind,
     /// The reasons for the verdict, unless it is a pass.
     pub reasons: Vec<String>,
+    /// A line for each reason for which some checks have not counted.
+    pub waived: Vec<String>,
     /// The assertions that must be true in some run.
     #[serde(skip)]
     pub sometimes: Sometimes,
@@ -166,7 +168,7 @@ pub fn sweep(
     goes_on: &mut dyn FnMut(Progress, &Journal) -> bool,
 ) -> Result<SweepReport, String> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| error.to_string())?;
-    let mut total = Total::new(expect, ready.allows_idle_faults());
+    let mut total = Total::new(expect, ready);
     total.twice.all = repeats_all;
 
     let own = journal.own(seeds);

@@ -86,7 +86,7 @@ const KNOWN: &[(&str, &[&str], f64, f64)] = &[
     ("throughput", &[USED_UP], 8.0, 10.0),
     ("abort-rate", &[], 0.0, 0.0),
     // Two requests for votes and two votes must arrive: 1 - 0.8^4.
-    ("abort-rate", &[COMMIT[0], COMMIT[1], COMMIT[2], "loss=0.2", "run.for=60s"], 0.56, 0.62),
+    ("abort-rate", &[COMMIT[0], COMMIT[1], COMMIT[2], "loss=0.2", "transport=messages", "run.for=60s"], 0.56, 0.62),
     ("unavailable", &[SLOW_PACE], 40.0 * MS, 40.0 * MS),
     ("unavailable", &[SLOW_START], 40.0 * MS, 40.0 * MS),
     ("unavailable", &[DOWN], 8000.0 * MS, 9000.0 * MS),

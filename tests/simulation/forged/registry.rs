@@ -4,8 +4,11 @@
 mod limits;
 
 use super::case::judged;
+use crate::golden_file::Golden;
 use splitbrain::registry::{Entry, built_in};
+use splitbrain_engine::observe::summary::Ending;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 /// Plays the forged runs of a family, and returns the checks that they violate.
 fn forged(family: &str) -> BTreeSet<&'static str> {
@@ -33,6 +36,15 @@ fn planted(entry: &Entry) -> impl Iterator<Item = &'static str> {
     entry.bugs.iter().map(|bug| bug.caught_by)
 }
 
+/// Plays a failover that loses a write, and returns the check that it violates.
+fn violated_by_lost_write() -> &'static str {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden/redis-cache/lost-write.txt");
+    match Golden::read(&path).run(&[]).summary.ending {
+        Ending::Violated(violation) => violation.invariant,
+        other => panic!("the lost write ends as {other:?}"),
+    }
+}
+
 #[test]
 fn every_check_is_seen_to_fail() {
     let entries = built_in();
@@ -40,6 +52,7 @@ fn every_check_is_seen_to_fail() {
     // The engine makes the same checks for all families, so a failure in any of them is enough.
     let mut anywhere = judged(super::generic);
     anywhere.extend(limits::SABOTAGED);
+    anywhere.insert(violated_by_lost_write());
     anywhere.extend(entries.iter().flat_map(planted));
 
     // Two families can have different checks with the same name.

@@ -64,6 +64,8 @@ fn quiet(seed: u64, except: &[&str]) -> Setup {
         bounds: None,
         after_faults: Nanos::ZERO,
         bounds_after_faults: None,
+        strict_bounds: None,
+        overtime: splitbrain_engine::run::setup::Overtime::Never,
         disk_budget: 0,
         survivors: Survivors::All,
         needs: Vec::new(),

@@ -141,7 +141,11 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ("settles-within", r#""settles-within": "60m""#, "cannot be exceeded, because a run stalls after"),
     ("done-at-least", r#""done-at-least": 0"#, "is met by every run"),
     ("done-at-least", r#""done-at-least": 4"#, "each of the 4 clients completes one"),
-    ("done-at-least", r#""done-at-least": 1000005, "violates": "done-at-least""#, "is met by no run"),
+    (
+        "done-at-least",
+        r#""done-at-least": 105, "violates": "done-at-least" }, "workload": { "operations": 100"#,
+        "is met by no run",
+    ),
 ];
 
 #[test]
@@ -168,7 +172,7 @@ fn expectations_that_check_nothing_are_refused() {
         let checks = raft.family.checks().map(|check| check.name);
         let others =
             ["durable-before-send", "unannounced", "unrequested", "progress", "every-kind-served", "throughput"];
-        let others = others.into_iter().chain(["leader-elected"]);
+        let others = others.into_iter().chain(["leader-elected", "leader-kept", "in-due-time", "writes-survive"]);
         checks.chain(others).map(|name| format!("{name:?}")).collect()
     });
     for expect in [

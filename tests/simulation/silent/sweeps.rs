@@ -35,8 +35,11 @@ impl Seeded for FailsAt {
     fn run(&self, seed: u64, options: RunOptions) -> Finished {
         if self.seeds.contains(&seed) { &self.bad } else { &self.good }.run(seed, options)
     }
-    fn allows_idle_faults(&self) -> bool {
-        false
+    fn chosen_faults(&self) -> std::ops::Range<usize> {
+        0..0
+    }
+    fn waivers(&self) -> splitbrain_scenario::Record {
+        self.good.waivers()
     }
     fn find_divergence(&self, seed: u64) -> Option<Divergence> {
         self.good.find_divergence(seed)

@@ -129,6 +129,7 @@ fn draw_all(
             verdicts.push(VerdictKind::Vacuous);
         }
         verdicts.extend(failures(&found.results));
+        verdicts.extend(found.has_violations.then_some(VerdictKind::Violated));
         verdicts.extend(args.check.then(|| found.results.verdict_on_target()));
     }
 
@@ -241,6 +242,8 @@ fn check_stems(inputs: &[Input], folder: &Path) -> Result<(), Failure> {
 struct Found {
     files: Files,
     results: Results,
+    /// Whether a run has violated a check, although the chart is not about that.
+    has_violations: bool,
 }
 
 /// Measures an experiment without a folder of results. `failed` gets the scenario and the seed of a run that stops it.
@@ -270,12 +273,15 @@ fn one(
     let experiment = &input.experiment;
     let mut results = Results::of(experiment, &measured, controls);
     results.command = Some(input.command.clone());
+    let is_about_violations = experiment.plots().any(|plot| plot.file.metric.counts_violations());
+    let mut violated = measured.plots().flat_map(|plot| &plot.violated);
+    let has_violations = !is_about_violations && violated.any(|checks| !checks.is_empty());
     if experiment.file.chart == ChartKind::Timeline {
         let run = timeline(experiment)?;
         results.show_run(experiment, &run);
         let files = of_run(experiment, &run, &results, style).map_err(Unmeasured::Failed)?;
-        return Ok(Found { files, results });
+        return Ok(Found { files, results, has_violations });
     }
     let files = of_results(experiment, &measured, &drawn(experiment, &measured), &results, style);
-    Ok(Found { files: files.map_err(Unmeasured::Failed)?, results })
+    Ok(Found { files: files.map_err(Unmeasured::Failed)?, results, has_violations })
 }

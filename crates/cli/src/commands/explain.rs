@@ -16,8 +16,7 @@ use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::text::escape::joined;
 use splitbrain_core::text::names::nearest;
 use splitbrain_engine::faults::declared::{Shape, Target};
-use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::checks::of_every_family;
 use splitbrain_experiment as experiment;
 use splitbrain_registry::{Entry, named, scenario_schema};
 use splitbrain_report::text::run::program;
@@ -101,7 +100,7 @@ fn all(entries: &[Entry]) -> Vec<Article> {
             articles.extend(family(entry));
         }
     }
-    articles.extend(GENERIC.iter().chain(LIVENESS).map(|invariant| check(invariant, "every family")));
+    articles.extend(of_every_family().map(|invariant| check(invariant, "every family")));
     articles.extend(faults());
     articles.extend(exit_codes());
     articles.extend(TERMS.iter().flat_map(general));

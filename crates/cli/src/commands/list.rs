@@ -11,8 +11,7 @@ use splitbrain_core::node::PlantedBug;
 use splitbrain_core::text::escape::joined;
 use splitbrain_core::text::names::unknown;
 use splitbrain_engine::faults::declared::{KINDS, KindInfo, Shape, Target};
-use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::checks::of_every_family;
 use splitbrain_experiment::general_metrics;
 use splitbrain_registry::{Entry, FamilyInfo};
 use splitbrain_scenario::{OTHER_VERBS, plans};
@@ -179,7 +178,7 @@ fn facts(entries: &[Entry]) -> Vec<String> {
 fn invariants(entries: &[Entry]) -> Vec<String> {
     let mut lines = vec!["CHECKS, by family".to_owned()];
     let own = families(entries).into_iter().map(|(name, family)| (name, family.checks().collect::<Vec<_>>()));
-    for (name, invariants) in own.chain([("every family", GENERIC.iter().chain(LIVENESS).collect())]) {
+    for (name, invariants) in own.chain([("every family", of_every_family().collect())]) {
         lines.push(format!("{name}:"));
         let each = invariants.into_iter().map(|check| (check.name, check.meaning, check.source.to_owned()));
         lines.extend(with_sources(each));

@@ -19,7 +19,8 @@ pub(crate) fn run(catalog: &Catalog, args: &MergeArgs, quiet: bool) -> Result<u8
     note_differences(&folder);
     crate::shared::provenance::set_command(&campaign.command);
 
-    let catalog = Catalog { stored: &campaign.inputs, tries_start: false, ..*catalog };
+    let has_one_reading = !campaign.options.iter().any(|option| option == crate::shared::campaign::TWO_READINGS);
+    let catalog = Catalog { stored: &campaign.inputs, has_one_reading, tries_start: false, ..*catalog };
     let merge = Invocation::Merge(&folder, &args.results);
     match stored_command(campaign, args)? {
         // The time and the threads were those of each shard.

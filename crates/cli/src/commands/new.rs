@@ -19,7 +19,7 @@ use splitbrain_engine::observe::summary::Summary;
 use splitbrain_experiment::{ChartKind, Metric, Question};
 use splitbrain_registry::{Entry, Source, scenario_schema};
 use splitbrain_report::text::run::{permission, program, quoted_path};
-use splitbrain_scenario::{RunOptions, Scenario, apply_override};
+use splitbrain_scenario::{Prepared, RunOptions, Scenario, ScenarioError, apply_override};
 use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, sources: &[&Source], args: &NewArgs) -> Result<u8, Failure> {
@@ -187,8 +187,7 @@ fn scenario(entry: &Entry) -> String {
         let quoted: Vec<String> = facts.iter().map(|name| format!("\"{name}\"")).collect();
         text(entry, &quoted.join(", "))
     };
-    let loaded = Scenario::parse(&reaching(&facts), entry.name, &[]).and_then(|scenario| entry.load(scenario));
-    let Ok(ready) = loaded else { return text(entry, "") };
+    let Ok(ready) = load(entry, &reaching(&facts)) else { return text(entry, "") };
     let runs: Vec<Summary> = (0..SEEDS).map(|seed| ready.run(seed, RunOptions::default()).summary).collect();
     let achieved = |place: &usize| runs.iter().all(|run| run.watched[*place] > 0 && !run.reached_at_start[*place]);
     match (0..facts.len()).rev().find(achieved) {
@@ -197,8 +196,15 @@ fn scenario(entry: &Entry) -> String {
     }
 }
 
+fn load(entry: &Entry, text: &str) -> Result<Box<Prepared>, ScenarioError> {
+    entry.load(Scenario::parse(text, entry.name, &[])?)
+}
+
 fn text(entry: &Entry, reached: &str) -> String {
-    let mix: Vec<String> = entry.family.operations.iter().map(|name| format!("\"{name}\": 1")).collect();
+    let plain = load(entry, &json!({ "protocol": entry.name, "nodes": entry.sizes[0] }).to_string());
+    let unsupported = plain.map(|ready| ready.harness().abilities.unsupported).unwrap_or_default();
+    let operations = entry.family.operations.iter().filter(|name| !unsupported.contains(name));
+    let mix: Vec<String> = operations.map(|name| format!("\"{name}\": 1")).collect();
     let reached = if reached.is_empty() { String::new() } else { format!(", \"reaches\": [{reached}]") };
     format!(
         r#"{{

@@ -23,9 +23,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     let scenarios = named_scenarios(catalog, &args.scenarios, &overrides)?;
     for (_, scenario) in &scenarios {
         find(catalog.entries, scenario)?.load(scenario.clone())?.try_start(catalog.progress)?;
-        set_aside::in_measurement(&scenario.origin, scenario);
+        set_aside::refuse_in_measurement(catalog, scenario)?;
     }
-    let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();
+    let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario, is_twin: false }).collect();
     let rate = args.load.rate.map(|rate| rate.to_string().parse()).transpose();
     let rate = rate.map_err(|why| Failure::Bad(format!("--rate: {why}")))?;
     let mut profile = Profile::plan(catalog.entries, subjects, args.seeds, rate, deadline).map_err(Failure::Bad)?;
@@ -86,12 +86,13 @@ fn claim_files(folder: &Path) -> Result<Vec<Destination>, Failure> {
     Ok(files)
 }
 
-/// Returns the verdict. To find a limit is the purpose of a profile, but a protocol must be safe without any fault.
+/// Returns the verdict. A cluster may stop serving under a fault, but no run may violate a check.
 fn verdict(profile: &Profile) -> VerdictKind {
+    let runs = || profile.points.iter().flat_map(|point| &point.runs);
     let mut healthy = profile.points.iter().filter(|point| point.level == 0);
-    if healthy.clone().flat_map(|point| &point.runs).any(|run| run.violates.is_some()) {
+    if runs().any(|run| run.violates.or(run.misses).is_some()) {
         VerdictKind::Violated
-    } else if profile.points.iter().flat_map(|point| &point.runs).any(|run| run.is_undecided) {
+    } else if runs().any(|run| run.is_undecided) {
         VerdictKind::Undecided
     } else if slip(profile).is_some() || healthy.any(|point| point.estimate(Gauge::Availability).is_none()) {
         VerdictKind::Vacuous

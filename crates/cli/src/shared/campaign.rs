@@ -11,6 +11,9 @@ use std::ffi::OsString;
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::path::{Path, PathBuf};
 
+/// Marks the results of a chart that has measured a loss with and without TCP. Up to 077ffa20, none did.
+pub(crate) const TWO_READINGS: &str = "with and without TCP";
+
 mod report;
 mod slurm;
 mod work;

@@ -32,6 +32,8 @@ pub(crate) struct Catalog<'e> {
     /// For `merge`: the files that the shards have read. After [a move](crate::shared::travel): its failure file.
     /// They replace all others.
     pub stored: &'e [Input],
+    /// For `merge`: whether the shards have measured a loss only as lost messages.
+    pub has_one_reading: bool,
     /// Whether opening a scenario checks that its servers start. An archive has only the files of its one run.
     pub tries_start: bool,
     /// Whether a scenario opens only if this host has its programs.
@@ -41,6 +43,11 @@ pub(crate) struct Catalog<'e> {
 }
 
 impl<'e> Catalog<'e> {
+    /// Returns whether this is the text of a built-in file.
+    pub fn is_built_in(&self, text: &str) -> bool {
+        self.built_in.iter().any(|(_, built_in)| *built_in == text)
+    }
+
     /// Returns the file that the shards of a merge have read under this name.
     pub fn stored(&self, name: &Path) -> Option<&'e Input> {
         self.stored.iter().find(|input| Path::new(&input.name) == name)

@@ -10,9 +10,7 @@ use splitbrain_explain::smallest::as_if_read;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::text::run::command;
 use splitbrain_scenario::swarm::Swarm;
-use splitbrain_scenario::{
-    Finished, Prepared, Problem, RunOptions, Scenario, ScenarioError, ScenarioFile, Seed, Seeded,
-};
+use splitbrain_scenario::{Finished, Prepared, Problem, RunOptions, Scenario, ScenarioFile, Seed, Seeded};
 use splitbrain_search::first::first;
 use splitbrain_search::hunt::{self, Candidate};
 
@@ -68,10 +66,9 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         let swarm = args.changes.swarm.then(|| entry.swarm(scenario)).transpose()?;
         let mut scenario = ready.scenario().clone();
         if swarm.is_some() {
-            refuse_limits_on_metrics(&scenario)?;
             scenario.drawn = Some(Vec::new());
             let kept = scenario.file.expect.of_swarm(&scenario.overrides);
-            set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "drawn seeds have other conditions");
+            set_aside::refuse(catalog, &scenario, &kept, "drawn seeds have other conditions")?;
             scenario.file.expect = kept;
         }
         Ok(Opened { entry, scenario, ready, swarm })
@@ -98,15 +95,6 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         (Some(_), Some(_)) => Err(nothing_to_draw(&opened.scenario)),
         _ => Ok(opened),
     }
-}
-
-/// A limit in the file may be meant for other commands, but one in `--set` must not pass unchecked.
-fn refuse_limits_on_metrics(scenario: &Scenario) -> Result<(), ScenarioError> {
-    let is_set = |key: &&String| scenario.overrides.iter().any(|it| it.starts_with("expect") && it.contains(*key));
-    let Some(key) = scenario.file.expect.limits.keys().find(is_set) else { return Ok(()) };
-
-    let why = "a hunt and a swarm draw their own load and faults, so they judge no metric: use `sweep` without them";
-    Err(scenario.error(vec![Problem::at(format!("expect.{key}"), why)]))
 }
 
 pub(crate) fn nothing_to_draw(scenario: &Scenario) -> Failure {

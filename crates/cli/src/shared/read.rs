@@ -95,10 +95,11 @@ pub(crate) fn scenario_of_size(
         return Scenario::parse_with_recovery(&linked.scenario, link, overrides);
     }
     if let Some(entry) = catalog.protocol(name) {
-        let nodes = size(entry).or(entry.sizes.first().copied()).unwrap_or(3);
+        let nodes = entry.sizes.first().copied().unwrap_or(3);
         let about = format!("A cluster runs {} with its default settings", entry.name);
         let plain = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
-        let text = entry.usual_scenario.as_deref().unwrap_or(&plain);
+        let mut text = entry.usual_scenario.as_deref().cloned().unwrap_or(plain);
+        size(entry).into_iter().for_each(|nodes| text["nodes"] = json!(nodes));
         return Scenario::parse_with_recovery(&text.to_string(), entry.name, overrides);
     }
 

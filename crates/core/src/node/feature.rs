@@ -66,6 +66,15 @@ impl Feature {
         self.only_under(plans).tested_by(plans)
     }
 
+    /// Says that a cluster with the feature may lose acknowledged writes by design.
+    #[must_use]
+    pub fn losing_writes(mut self) -> Self {
+        let except = &mut self.scenario["expect"]["except"];
+        let others = except.as_array().into_iter().flatten().cloned();
+        *except = others.chain([Value::from("writes-survive")]).collect();
+        self
+    }
+
     /// Returns whether the feature keeps its guarantees under a plan. Without a plan, one that needs a plan keeps none.
     pub fn fits(&self, plan: Option<&str>) -> bool {
         let among = |plans: &[&str]| plan.is_some_and(|plan| plans.contains(&plan));

@@ -79,6 +79,8 @@ pub struct Abilities {
     pub operations: Option<Operations>,
     /// Those among them that the driver does not have.
     pub unsupported: Vec<&'static str>,
+    /// The setting that they need, unless that is another driver.
+    pub how_to_support: Option<&'static str>,
     /// The only nodes that clients ask. Empty if they ask all.
     pub entry_nodes: Vec<NodeId>,
     /// Whether operations are whole programs, which need long pauses between them.
@@ -91,6 +93,10 @@ pub struct Abilities {
     pub tours_kinds: bool,
     /// The checks of the family that mean nothing for this workload.
     pub unused_checks: Vec<&'static str>,
+    /// Whether the configuration allows the servers to lose their latest writes in a power failure.
+    pub may_lose_writes: bool,
+    /// Whether nothing calls the servers, so that only their own assertions can test them.
+    pub is_unattended: bool,
     pub actions: Vec<NamedAction>,
     /// The faults that every plan gets, in the notation of plans.
     pub planned_faults: Vec<serde_json::Value>,

@@ -21,6 +21,7 @@ pub struct Outline {
     pub has_leaders: bool,
     pub has_groups: bool,
     pub has_doubts: bool,
+    pub reads_time: bool,
     pub fact_roles: FactRoles,
 }
 
@@ -54,6 +55,7 @@ impl Outline {
                 has_leaders: F::HAS_LEADERS,
                 has_groups: F::HAS_GROUPS,
                 has_doubts: F::HAS_DOUBTS,
+                reads_time: F::READS_TIME,
                 fact_roles: F::FACT_ROLES,
             }
         }

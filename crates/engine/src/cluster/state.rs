@@ -75,8 +75,8 @@ pub(crate) struct Cluster {
     pub records_lost: RecordsLost,
     /// Whether the running node has read its clock.
     pub clock_read: Cell<bool>,
-    /// The time from which some clock has not shown the true time.
-    pub clocks_differ_since: Option<Nanos>,
+    /// Whether any clock has ever differed from the true time.
+    pub clocks_differ: bool,
     /// Whether a schedule has let a timer expire early. The time then says nothing about what nodes may do.
     pub is_timeless: bool,
 }
@@ -120,7 +120,7 @@ impl Cluster {
             running: Running::Engine,
             records_lost: RecordsLost::default(),
             clock_read: Cell::new(false),
-            clocks_differ_since: None,
+            clocks_differ: false,
             is_timeless: false,
         }
     }
@@ -147,7 +147,7 @@ impl Cluster {
     /// Returns the reading of the node's clock.
     #[inline]
     pub fn reads(&self, id: NodeId) -> Nanos {
-        if self.clocks_differ_since.is_some() { self.reads_slow(id) } else { self.now }
+        if self.clocks_differ { self.reads_slow(id) } else { self.now }
     }
 
     #[inline(never)]
@@ -158,7 +158,7 @@ impl Cluster {
     /// Returns the time of an event at this node, for the oracle.
     #[inline]
     pub fn time_at(&self, id: NodeId) -> Option<Time> {
-        let mut time = Time::new(self.now, self.reads(id), self.clocks_differ_since.is_none());
+        let mut time = Time::new(self.now, self.reads(id), !self.clocks_differ);
         time.has_jumped = !time.clocks_are_true && self.slots[id.index()].clock_has_jumped;
         time.waited = self.waited;
         (!self.is_timeless).then_some(time)
@@ -324,7 +324,7 @@ impl Cluster {
         for slot in &mut self.slots {
             (slot.clock, slot.surroundings.epoch) = (clock, epoch);
         }
-        self.clocks_differ_since = (epoch > Nanos::ZERO).then_some(Nanos::ZERO);
+        self.clocks_differ = epoch > Nanos::ZERO;
         self.recording.iter_mut().for_each(|recording| recording.epoch = epoch);
         clock
     }
@@ -337,7 +337,7 @@ impl Cluster {
         slot.surroundings.clock_steps = slot.surroundings.clock_steps.wrapping_add(step);
         slot.clock = clock;
         slot.clock_has_jumped |= step != 0;
-        self.clocks_differ_since.get_or_insert(self.now);
+        self.clocks_differ = true;
 
         self.judge.digest.absorb(reads.0);
         self.judge.digest.absorb(clock.ppm() as u64);

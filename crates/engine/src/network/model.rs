@@ -6,6 +6,9 @@ use crate::units::{Rate, Size};
 use splitbrain_core::node::{Chance, Nanos, NodeId};
 use std::cmp::Reverse;
 
+/// The bytes in the queue of a link that the time limits allow for: a few dozen messages.
+const USUAL_QUEUE: u64 = 4096;
+
 /// The properties of a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkModel {
@@ -140,6 +143,11 @@ impl LinkModel {
         let waits = self.bandwidth.map_or(Nanos::ZERO, |bandwidth| bandwidth.takes(self.queue.0) * 2);
         self.latency.max() + waits
     }
+
+    /// Returns the time that the time limits allow for the queue of the link. A message that waits longer is late.
+    pub fn usual_wait(&self) -> Nanos {
+        self.bandwidth.map_or(Nanos::ZERO, |bandwidth| bandwidth.takes(USUAL_QUEUE.min(self.queue.0 * 2)))
+    }
 }
 
 /// The links between the clients of one zone and each node, as indexes in [`NetworkModel::models`].
@@ -205,10 +213,16 @@ impl NetworkModel {
         self.clients = self.clients.healed();
     }
 
-    /// Returns the median delay of the slowest link.
+    /// Returns the longest time that a message takes on any link whose queue is no longer than usual.
+    pub fn timely_max(&self) -> Nanos {
+        let all = self.models.iter().chain([&self.clients]);
+        all.map(|model| model.latency.max() + model.usual_wait()).max().unwrap_or(Nanos::ZERO)
+    }
+
+    /// Returns the median delay of the slowest link, with its usual wait.
     pub fn message_median(&self) -> Nanos {
         let all = self.models.iter().chain([&self.clients]);
-        all.map(|model| model.latency.median()).max().unwrap_or(Nanos::ZERO)
+        all.map(|model| model.latency.median() + model.usual_wait()).max().unwrap_or(Nanos::ZERO)
     }
 
     /// Returns the longest time that a message takes on any link after the end of the faults.

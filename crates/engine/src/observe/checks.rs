@@ -5,6 +5,7 @@ use crate::cluster::panics::Panic;
 use crate::faults::declared::Fault;
 use crate::faults::triggers::{Triggers, Watches};
 use crate::observe::coverage::Coverage;
+use crate::observe::liveness::LIVENESS;
 use crate::observe::plain::without_braces;
 use crate::observe::summary::{DiskLoss, Ending};
 use splitbrain_core::compact::LookupSet;
@@ -45,6 +46,18 @@ pub const GENERIC: &[Invariant] = &[
         source: "a real node would do nothing else from then on",
     },
 ];
+
+/// The check of the lost writes that a family counts. It applies unless the family has its own of this name.
+pub const WRITES_SURVIVE: Invariant = Invariant {
+    name: "writes-survive",
+    meaning: "the cluster loses no write that it has acknowledged",
+    source: "Gray 1981 (durability)",
+};
+
+/// Iterates over all checks that belong to no family.
+pub fn of_every_family() -> impl Iterator<Item = &'static Invariant> {
+    GENERIC.iter().chain([&WRITES_SURVIVE]).chain(LIVENESS)
+}
 
 const DURABLE_BEFORE_SEND: usize = 0;
 const FACT_BEFORE_SEND: usize = 1;

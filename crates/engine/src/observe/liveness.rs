@@ -20,16 +20,19 @@
 //! In families with leaders, a leader must be elected within the time for recovery (`leader-elected`). A leader that
 //! all nodes have heard from must keep leading until the stable period ends (`leader-kept`).
 //!
-//! A check is counted only if the stable period has lasted longer than the time limit. Before that, the check could not
-//! have failed.
+//! A check is counted only if its result is known: what it waits for has happened, or the stable period has lasted
+//! longer than its limit.
 //!
 //! The limits allow for retries, back-off and redirects. A lossy network gets longer limits, or none if it loses too
-//! many messages.
+//! many messages. What a run has not judged by the strict limits, it judges in overtime: see `run/phases/overtime.rs`.
 
+mod judged;
 mod leader;
 mod members;
 mod obligations;
 mod service;
+
+pub(crate) use judged::DueChecks;
 
 use crate::observe::checks::Violation;
 use splitbrain_core::node::{Nanos, NodeId};
@@ -177,6 +180,8 @@ pub(crate) struct LivenessMonitor {
     period: Option<StablePeriod>,
     /// For each client, whether an operation of it has completed in this stable period.
     served: Vec<bool>,
+    /// The number of clients that work.
+    clients: u64,
     searches: Vec<Search>,
     /// The number of operations that began after the recovery and completed, and the total time that clients waited for
     /// them.
@@ -199,6 +204,8 @@ pub(crate) struct LivenessMonitor {
     /// The number of times that each check was made, in the order of [`LIVENESS`]. Checks that could not have failed
     /// are not counted: in a stable period that is shorter than the limit, no client can have waited too long.
     pub checked: [u64; LIVENESS.len()],
+    /// The same at the beginning of the current stable period.
+    checked_before: [u64; LIVENESS.len()],
     /// The waiting time that came closest to its limit, and this limit. Covers only waits in stable periods, after the
     /// recovery.
     longest_wait: (Nanos, Nanos),
@@ -232,6 +239,7 @@ impl LivenessMonitor {
             names,
             has_leaders,
             served: vec![false; clients as usize],
+            clients: clients.into(),
             searches: vec![Search::default(); clients as usize],
             unserved: vec![Unserved::default(); names.len()],
             ..LivenessMonitor::default()
@@ -270,6 +278,7 @@ impl LivenessMonitor {
         };
         self.known_to_all = self.known_to_all(moment).filter(|_| only_shrinks);
         self.period = period;
+        self.checked_before = self.checked;
         self.obligations.clear();
         self.look = None;
         self.served.fill(false);
@@ -290,7 +299,7 @@ impl LivenessMonitor {
 
     /// Returns the time from which the protocol must serve clients, which may be in the future. Returns `None` outside
     /// of stable periods.
-    fn serves_since(&self, moment: Circumstances) -> Option<Nanos> {
+    pub fn serves_since(&self, moment: Circumstances) -> Option<Nanos> {
         let period = self.period.as_ref().filter(|period| !period.only_leader)?;
         let lag = period.ready.saturating_sub(period.calm + self.bounds?.recovery);
         let led = self.led_by(moment).map(|(_, since)| since.max(period.calm) + lag);

@@ -228,6 +228,32 @@ pub struct ReadBackCount {
     pub steps: u64,
 }
 
+/// The time after the end of a run in which clients go on, so that its time limits are judged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OvertimeCount {
+    /// The number of its steps.
+    pub steps: u64,
+    /// Whether a check has failed in it.
+    pub has_failed: bool,
+}
+
+/// What a timed run has not got to.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NotJudged {
+    /// The time limits that apply, but that no stable period has judged.
+    pub time_limits: Vec<&'static str>,
+    /// Whether the cause is a fault or a queue that has lasted through the overtime.
+    pub is_disturbed: bool,
+    /// Whether too few nodes are left to serve clients. Only a script of operations can end like that without a stall.
+    pub lacks_nodes: bool,
+    /// The change of members that was still open at the end, in words.
+    pub change_of_members: Option<String>,
+    /// Whether the load has run out of operations, and so has missed a part of the run that matters.
+    pub has_load_ended: bool,
+    /// Whether the family has checks that need the true time, and a clock has differed from it.
+    pub lacks_true_time: bool,
+}
+
 /// The results of a run. Its digest, times and counters end where the read-back begins; its checks do not.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
@@ -301,12 +327,17 @@ pub struct Summary {
     pub counted: Vec<(&'static str, u64)>,
     /// The reads of everything that clients had written. `None` if the run made none.
     pub read_back: Option<ReadBackCount>,
+    /// `None` if the run has had no overtime.
+    pub overtime: Option<OvertimeCount>,
+    /// What the run has not got to.
+    pub not_judged: NotJudged,
 }
 
 impl Summary {
-    /// Returns the number of the last step, including those of the read-back.
+    /// Returns the number of the last step, including those of the read-back, and of an overtime that has failed.
     pub fn last_step(&self) -> u64 {
-        self.steps + self.read_back.map_or(0, |read_back| read_back.steps)
+        let overtime = self.overtime.filter(|overtime| overtime.has_failed).map_or(0, |overtime| overtime.steps);
+        self.steps + self.read_back.map_or(0, |read_back| read_back.steps) + overtime
     }
 
     /// Returns the time at which the last fault ended. A network that loses messages does so to the end.
@@ -348,8 +379,13 @@ impl Summary {
         let Some(before) = before else { return self };
         let read_back =
             ReadBackCount { reads: self.clients.done - before.clients.done, steps: self.steps - before.steps };
+        let has_ended_well = self.ending == Ending::Completed && self.overtime.is_none_or(|later| !later.has_failed);
         Summary {
-            time: if self.ending == Ending::Completed { before.time } else { self.time },
+            time: if has_ended_well { before.time } else { self.time },
+            late: self.late,
+            longest_wait_when_stable: self.longest_wait_when_stable,
+            overtime: self.overtime,
+            not_judged: self.not_judged,
             ending: self.ending,
             settled: self.settled,
             sometimes: self.sometimes,

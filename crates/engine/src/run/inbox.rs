@@ -93,6 +93,12 @@ impl TimedRun<'_> {
         inbox.waiting.push_back((key, event));
         if let Some(by) = paused.or(slow) {
             world.transport.effective.push(by);
+        } else if let Some(each) = world.setup.delivery.processing {
+            // The time limits allow for one waiting message from every node and client.
+            let waiting = inbox.waiting.len() as u64;
+            if waiting > u64::from(world.setup.nodes) + u64::from(world.setup.workload.clients) {
+                world.transport.note_congestion(now + each.max * waiting);
+            }
         }
         world.schedule_poll(node);
         world.inboxes.review(node);

@@ -184,13 +184,7 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
 /// Returns a sentence with the text found and the forms allowed.
 pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, String>) -> Result<Line<O>, String> {
     let text = text.trim();
-    let (at, rest) = match text.strip_prefix('@') {
-        None => (None, text),
-        Some(timed) => {
-            let (at, rest) = timed.split_once(' ').ok_or_else(|| format!("nothing happens in `{text}`"))?;
-            (Some(at.parse()?), rest.trim_start())
-        }
-    };
+    let (at, rest) = split_time(text)?;
     let (verb, rest) = rest.split_once(' ').unwrap_or((rest, ""));
     let words: Vec<&str> = rest.split_whitespace().collect();
     let node = |word: &str| NodeId::in_cluster(word.parse()?, nodes);
@@ -252,6 +246,13 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
         _ => return Err(unreadable(text)),
     };
     Ok(Line { at, what })
+}
+
+/// Splits a line into its time, if it has one, and what happens.
+fn split_time(text: &str) -> Result<(Option<Nanos>, &str), String> {
+    let Some(timed) = text.strip_prefix('@') else { return Ok((None, text)) };
+    let (at, rest) = timed.split_once(' ').ok_or_else(|| format!("nothing happens in `{text}`"))?;
+    Ok((Some(at.parse()?), rest.trim_start()))
 }
 
 fn unreadable(text: &str) -> String {

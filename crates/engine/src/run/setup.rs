@@ -44,6 +44,10 @@ pub struct Setup {
     pub after_faults: Nanos,
     /// The time limits during this time, in which the network loses no messages.
     pub bounds_after_faults: Option<LivenessBounds>,
+    /// The time limits on a network that loses nothing. They apply in overtime.
+    pub strict_bounds: Option<LivenessBounds>,
+    /// Whether the run goes on until it has judged these limits.
+    pub overtime: Overtime,
     /// Whether the other nodes can serve clients although a node sends messages without receiving any.
     pub deaf_are_harmless: bool,
     /// Whether a leader keeps its role as long as a majority is connected to it.
@@ -76,6 +80,17 @@ pub struct Setup {
     pub record: bool,
     /// Whether every handler runs a second time, on a copy of its node, to find hidden state.
     pub twins: bool,
+}
+
+/// Whether clients go on after the end of a run, until its time limits are judged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Overtime {
+    /// They do not.
+    Never,
+    /// They do, but the trace and the story end before.
+    Untold,
+    /// They do, and the trace has their steps.
+    Told,
 }
 
 /// The keys of `network` that are the same for all links.

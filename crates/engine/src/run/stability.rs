@@ -1,5 +1,7 @@
 //! Detection of stable periods: times in which no fault disturbs a sufficient part of the cluster.
 
+use crate::faults::active::ActiveFault;
+use crate::faults::plan::NodeFault;
 use crate::network::state::Network;
 use crate::observe::liveness::{Circumstances, StablePeriod};
 use crate::run::World;
@@ -27,7 +29,7 @@ impl World<'_> {
             return;
         }
 
-        self.end_stable_period();
+        self.check_stable_period();
         let now = self.cluster.now;
         let affects_any = self.transport.network.is_changed() || !self.transport.client_cuts.is_empty();
         let hasty = self.hasty_candidates();
@@ -87,9 +89,9 @@ impl World<'_> {
         self.transport.liveness.is_on() && !self.clients.are_settling()
     }
 
-    /// Makes the pending checks at the end of a stable period. If the membership has changed so that the fault-free
+    /// Makes the pending checks of the stable period. If the membership has changed so that the fault-free
     /// nodes are no longer sufficient, it makes none.
-    fn end_stable_period(&mut self) {
+    pub fn check_stable_period(&mut self) {
         let moment = self.moment();
         if !self.still_suffices() {
             return self.transport.liveness.begin(None, moment);
@@ -177,14 +179,13 @@ impl World<'_> {
     fn conditions(&self, hasty: &[NodeId]) -> Vec<Condition> {
         let well = |id: NodeId| {
             let held = self.transport.holds.touches(id);
-            let clock = self.transport.clocks[id.index()].clock;
-            // After the faults, a clock may still be ahead or behind, but it runs at the true speed.
-            let is_right = clock.is_true() || (self.agenda.is_closed() && clock.ppm() == 0);
-            let sound = self.transport.active_faults.of(id).next().is_none() && is_right;
+            // A clock may stay ahead or behind after its fault. A jump is over at once.
+            let acts = |active: &ActiveFault| !matches!(active.node_fault, NodeFault::Jumped(_));
+            let sound = !self.transport.active_faults.of(id).any(acts);
             self.cluster.is_up(id) && self.cluster.slots[id.index()].crash_point.is_none() && !held && sound
         };
         let condition = |id| Condition {
-            up: self.cluster.is_up(id),
+            speaks: self.cluster.is_up(id) && self.transport.active_faults.paused(id).is_none(),
             well: well(id),
             harmless_if_deaf: self.setup.deaf_are_harmless && !hasty.contains(&id) || self.transport.is_ignored(id),
         };
@@ -193,21 +194,34 @@ impl World<'_> {
 
     /// Makes the pending checks when the faults end, or at the end of the stable period after them.
     pub fn close_stable_period(&mut self) {
-        self.end_stable_period();
+        self.check_stable_period();
+        self.has_judged_recovery = self.has_judged_period();
         self.transport.liveness.begin(None, self.moment());
+    }
+
+    /// Returns whether the current stable period has judged all time limits by their strict values.
+    pub fn has_judged_period(&self) -> bool {
+        let liveness = &self.transport.liveness;
+        self.setup.strict_bounds.is_some_and(|bounds| liveness.has_judged_period(&self.due_checks, &bounds))
+    }
+
+    /// Returns whether the protocol has had its time to recover.
+    pub fn must_serve(&self) -> bool {
+        self.transport.liveness.serves_since(self.moment()).is_some_and(|since| since <= self.cluster.now)
     }
 }
 
 /// The condition of a node, apart from its links.
 struct Condition {
-    up: bool,
+    /// Whether it is up and not paused.
+    speaks: bool,
     /// Whether it is up and no fault affects it.
     well: bool,
     /// Whether the other nodes work in spite of its messages, if it hears none of them.
     harmless_if_deaf: bool,
 }
 
-/// Returns the largest group of connected nodes that are well and cut off from every other node that is up. A deaf
+/// Returns the largest group of connected nodes that are well and cut off from every other node that speaks. A deaf
 /// node that is harmless may still send messages to the group.
 ///
 /// Returns `None` if there is no such group. `nodes` is empty if links are changed or clients are cut off, which may
@@ -218,7 +232,7 @@ fn undisturbed_group(nodes: &[Condition], network: &Network) -> Option<Vec<bool>
     }
     let well: Vec<bool> = nodes.iter().map(|node| node.well).collect();
     if !network.cuts_any() {
-        let silent = nodes.iter().all(|node| node.well || !node.up);
+        let silent = nodes.iter().all(|node| node.well || !node.speaks);
         return silent.then_some(well);
     }
     if well.len() > NODES_MAX {
@@ -235,7 +249,7 @@ fn undisturbed_group(nodes: &[Condition], network: &Network) -> Option<Vec<bool>
         let reached = all().filter(|id| has(*group, *id)).fold(0, |reached, id| reached | reaches[id.index()]);
         all().zip(nodes).zip(&reaches).all(|((id, node), reaches)| match has(*group, id) {
             true => reaches & group == *group,
-            false => !node.up || !has(reached, id) && (node.harmless_if_deaf || reaches & group == 0),
+            false => !node.speaks || !has(reached, id) && (node.harmless_if_deaf || reaches & group == 0),
         })
     };
     let groups = all().filter(|id| well[id.index()]).map(connected);

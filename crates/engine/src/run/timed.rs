@@ -11,7 +11,7 @@ use crate::run::faults::Injector;
 use crate::run::limits::Limits;
 use crate::run::livelock::LivelockWatch;
 use crate::run::nemesis::{FAULTS_MAX, SharedNemesis};
-use crate::run::phases::{Losses, Recovery, Settled, WorkloadEnd};
+use crate::run::phases::{Losses, Recovery, RegularTime, Settled, WorkloadEnd};
 use crate::run::{Setup, World};
 use splitbrain_core::programs::inspection::Inspection;
 use std::cell::OnceCell;
@@ -50,6 +50,10 @@ pub(crate) struct TimedRun<'s> {
     pub reads_back: bool,
     /// `None` until the read-back begins.
     pub workload_end: Option<WorkloadEnd>,
+    /// `None` until overtime begins.
+    pub regular_time: Option<RegularTime>,
+    /// Whether a fault that outlasts the others has left overtime without a stable period.
+    pub is_disturbed_for_good: bool,
     pub losses: Losses,
     pub limits: Limits,
     pub livelock: LivelockWatch,
@@ -73,6 +77,8 @@ impl<'s> TimedRun<'s> {
             settled: None,
             reads_back,
             workload_end: None,
+            regular_time: None,
+            is_disturbed_for_good: false,
             losses,
             limits,
             livelock: LivelockWatch::default(),

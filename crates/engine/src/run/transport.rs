@@ -1,6 +1,7 @@
 //! The transport of a timed run. Messages, timers, syncs and replies become events in one queue.
 
 mod client_links;
+mod congestion;
 mod forwarding;
 mod leaders;
 mod messages;
@@ -84,12 +85,18 @@ pub(crate) struct TimedTransport {
     /// The time until which faults that have ended still delay something: a late message, a sync that began on a slow
     /// disk, or timers on a clock that was put back.
     pub delays_until: Nanos,
+    /// The longest time that a message takes on a link that is not congested.
+    timely_max: Nanos,
+    /// Whether a queue has suspended the time limits.
+    pub was_congested: bool,
     pub doubts: Doubts,
     /// Planned faults that wait for a leader.
     pub awaiting_leader: Vec<usize>,
     pub group_leaders: GroupLeaders,
     pub ignores_deposed_leaders: bool,
     pub terms_can_fall: bool,
+    /// The nodes whose syncs take no time, because they do not wait for them.
+    pub ignoring_slow_disks: Vec<NodeId>,
     /// The crash that each node is about to suffer.
     pub pending_crashes: Vec<Option<PendingCrash>>,
     /// What keeps each node down.
@@ -151,11 +158,14 @@ impl TimedTransport {
             disturbed: true,
             has_new_stall: false,
             delays_until: Nanos::ZERO,
+            timely_max: network.timely_max(),
+            was_congested: false,
             doubts: Doubts::default(),
             awaiting_leader: Vec::new(),
             group_leaders: GroupLeaders::default(),
             ignores_deposed_leaders: false,
             terms_can_fall: false,
+            ignoring_slow_disks: Vec::new(),
             pending_crashes: vec![None; count],
             outages: vec![Outage::default(); count],
             effective: Vec::new(),

@@ -11,7 +11,7 @@ use crate::faults::declared::{Fault, Kind};
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::NodeFault;
 use crate::observe::checks::Judge;
-use crate::observe::liveness::{EVERY_KIND_SERVED, LIVENESS};
+use crate::observe::liveness::{DueChecks, EVERY_KIND_SERVED, LIVENESS};
 use crate::observe::summary::Ending;
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draw;
@@ -45,6 +45,10 @@ pub(crate) struct World<'s> {
     pub deaf_since: SortedMap<NodeId, Option<Nanos>>,
     /// Whether a change of the members has ended the stable period.
     pub lacks_members: bool,
+    /// The time limits that the run must judge.
+    pub due_checks: DueChecks,
+    /// Whether the latest stable period has judged them all, so that the run needs no overtime.
+    pub has_judged_recovery: bool,
 }
 
 impl<'s> World<'s> {
@@ -75,11 +79,14 @@ impl<'s> World<'s> {
         let mut transport = TimedTransport::new(setup, family, clients.ids().count() as u32, clients.guest_ops.len());
         transport.client_cuts.pool = clients.pool();
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
+        transport.ignoring_slow_disks.clone_from(&harness.ignoring_slow_disks);
         transport.terms_can_fall = harness.terms_can_fall;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
 
         let cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
         let inboxes = Inboxes::new(setup.nodes, setup.seed);
+        let due = |bounds| DueChecks::new(bounds, family.has_leaders, clients.are_limited(), &setup.except);
+        let due_checks = setup.strict_bounds.as_ref().map(due).unwrap_or_default();
         World {
             setup,
             harness,
@@ -94,6 +101,8 @@ impl<'s> World<'s> {
             post: None,
             deaf_since: Default::default(),
             lacks_members: false,
+            due_checks,
+            has_judged_recovery: false,
         }
     }
 

@@ -130,6 +130,11 @@ impl Applied {
         self.reads.must_include(request).filter(|_| self.replied(request).is_none())
     }
 
+    /// Returns whether a request to which the model gives this reply is a read that has reached a node.
+    fn is_asked_read(&self, request: RequestId, reply: &Reply) -> bool {
+        matches!(reply, Reply::Value(_)) && self.reads.has_seen(request)
+    }
+
     /// Checks a reply to a client. It must match the reply of the model to the same log entry. A read may instead
     /// return any value that was current at some time between the request and the reply.
     pub fn answered(
@@ -146,7 +151,7 @@ impl Applied {
                 Ok(())
             }
             // A client may repeat a read that is in the log at a leader that bypasses it.
-            (replied, Reply::Value(value)) if replied.is_none_or(|it| matches!(it.reply, Reply::Value(_))) => {
+            (replied, Reply::Value(value)) if replied.is_none_or(|it| self.is_asked_read(request, &it.reply)) => {
                 let log = |index: Index| committed.term_at(index).and_then(|term| logs.command(index, term));
                 self.reads.answered(node, request, value, self.executed, log)
             }

@@ -37,6 +37,12 @@ impl Reads {
         }
     }
 
+    /// Returns whether this read has arrived, or a later one of its client.
+    pub fn has_seen(&self, request: RequestId) -> bool {
+        let last = self.open.get(request.client.index()).copied().flatten();
+        last.is_some_and(|(sequence, ..)| sequence >= request.sequence)
+    }
+
     /// Returns the index that a read must include, or `None` if its client has moved on.
     pub fn must_include(&self, request: RequestId) -> Option<Index> {
         let (sequence, _, known) = self.open.get(request.client.index()).copied().flatten()?;

@@ -13,6 +13,6 @@ pub fn entries() -> Vec<Entry> {
     vec![
         explorable_entry::<chain_replication::ChainReplication>("chain-replication"),
         explorable_entry::<primary_backup::PrimaryBackup>("primary-backup"),
-        explorable_entry::<redis_cache::RedisCache>("redis-cache"),
+        explorable_entry::<redis_cache::RedisCache>("redis-cache").losing_writes(),
     ]
 }

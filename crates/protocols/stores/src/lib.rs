@@ -12,7 +12,7 @@ use splitbrain_registry::{Entry, entry, explorable_entry};
 /// Returns the protocols of this crate.
 pub fn entries() -> Vec<Entry> {
     vec![
-        explorable_entry::<ap_store::ApStore>("ap-store"),
+        explorable_entry::<ap_store::ApStore>("ap-store").losing_writes(),
         explorable_entry::<cp_store::CpStore>("cp-store"),
         entry::<dynamo::Dynamo>("dynamo"),
         entry::<model_store::ModelStore>("model-store"),

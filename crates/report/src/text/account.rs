@@ -28,8 +28,6 @@ pub struct Account {
     workload: Option<Workload>,
     /// The time at which the clients had no operations left, if a fault lasted longer.
     pub(crate) ran_out: Option<Nanos>,
-    /// Whether the work after the faults has ended before a client could exceed its time limit.
-    pub(crate) is_progress_unchecked: bool,
     /// The end of the period that the family's summaries are about, if the run went on after it.
     period: Option<Nanos>,
     /// The number of those summaries, which end the story.
@@ -75,9 +73,6 @@ impl Account {
             aliases: other_names(&ready.harness()),
             workload: Workload::of(ready),
             ran_out: summary.ran_out(story, file.run.length).filter(|_| is_whole && !file.workload.once),
-            is_progress_unchecked: summary.ending == Ending::Completed
-                && summary.longest_wait_when_stable.is_none()
-                && ready.limits_progress_after_faults(),
             period: story.period().filter(|end| *end < summary.time),
             summaries: story.summaries().count(),
             counts_later_losses: matches!(summary.ending, Ending::Violated(_))

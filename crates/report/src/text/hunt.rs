@@ -10,8 +10,8 @@ use splitbrain_core::node::SortedSet;
 use splitbrain_core::text::sheet::Sheet;
 use splitbrain_explain::examined::Examined;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{Candidate, Covered, FailureKind, Found, Hunt, PlaceCount, Totals};
+use splitbrain_scenario::{Judgement, Record, Scenario, SeedRange, Subject, VerdictKind};
+use splitbrain_search::hunt::{Candidate, Covered, FailureKind, Found, Hunt, PlaceCount, Totals, waivers};
 use splitbrain_search::shrink::Reason;
 
 /// Returns the command that repeats a hunt.
@@ -32,17 +32,31 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
         (None, None) => false,
     };
     let counting = Vec::from_iter((0..hunt.found.len()).filter(|index| !hunt.is_allowed(*index)));
-    match counting.iter().map(|index| &hunt.found[*index]).find(|found| !expected(found)) {
-        Some(found) if found.reason.is_stall() => VerdictKind::Stalled,
-        Some(found) if found.reason == Reason::nondeterminism() => VerdictKind::Nondeterministic,
-        Some(_) => VerdictKind::Violated,
-        None if counting.is_empty() && hunt.is_interrupted => VerdictKind::Undecided,
-        None if hunt.found.is_empty() && (expect.violates.is_some() || expect.stalls.is_some()) => VerdictKind::Unmet,
-        None if hunt.tallies.iter().any(|tally| tally.undecided > 0) => VerdictKind::Undecided,
-        None if hunt.bugs.iter().any(|(_, seeds)| *seeds == 0) => VerdictKind::Vacuous,
-        None if counting.is_empty() && !hunt.missing().is_empty() => VerdictKind::Vacuous,
-        None => VerdictKind::Pass,
+    let mut record = Record::default();
+    let mut add = |subject, name, kind| _ = record.add(subject, name, Judgement::giving(kind), []);
+
+    if let Some(found) = counting.iter().map(|index| &hunt.found[*index]).find(|found| !expected(found)) {
+        let kind = match &found.reason {
+            reason if reason.is_stall() => VerdictKind::Stalled,
+            reason if *reason == Reason::nondeterminism() => VerdictKind::Nondeterministic,
+            _ => VerdictKind::Violated,
+        };
+        add(Subject::Run, "seeds", kind);
     }
+    if counting.is_empty() && hunt.is_interrupted || undecided_seeds(hunt) > 0 {
+        add(Subject::Run, "end", VerdictKind::Undecided);
+    }
+    // The remaining seeds of an interrupted hunt may show the failure.
+    if hunt.found.is_empty() && expect.expects_failure() && !hunt.is_interrupted {
+        add(Subject::Limit, "violates", VerdictKind::Unmet);
+    }
+    if idle_bug(hunt).is_some() {
+        add(Subject::Bug, "bugs", VerdictKind::Vacuous);
+    }
+    if counting.is_empty() && !hunt.missing().is_empty() {
+        add(Subject::Check, "all", VerdictKind::Vacuous);
+    }
+    record.kind()
 }
 
 /// Formats the report: the answer, each failure, and what the hunt has left out. `examined` is in the order of the
@@ -264,6 +278,7 @@ pub fn json(
         "undecided": undecided,
         "missing": if is_complete { hunt.missing() } else { Vec::new() },
         "untested": if is_complete { hunt.untested(entry, scenario) } else { Vec::new() },
+        "waived": waivers(candidates),
         "plans": plans.collect::<Value>(),
     });
     if is_complete && !hunt.extent(candidates).is_empty() {

@@ -21,7 +21,9 @@ pub fn repeat(profile: &Profile, point: &ProfilePoint, run: &ProfiledRun) -> Str
 /// Returns the command that repeats a whole profile.
 pub fn command(profile: &Profile) -> String {
     let mut words = vec![program(), "profile".to_owned()];
-    words.extend(profile.subjects.iter().map(|subject| quoted_path(&subject.scenario.origin)));
+    words.extend(
+        profile.subjects.iter().filter(|subject| !subject.is_twin).map(|subject| quoted_path(&subject.scenario.origin)),
+    );
     // All subjects have the same overrides.
     let overrides = profile.subjects.iter().take(1).flat_map(|subject| &subject.scenario.overrides);
     words.extend(overrides.map(|change| format!("--set {}", quoted(change))));
@@ -96,7 +98,7 @@ pub fn text(profile: &Profile, written: &[PathBuf]) -> String {
     let mut rows = vec![["protocol", "fault", "stops serving", "stops being safe"].map(str::to_owned).to_vec()];
     let mut commands = Vec::new();
     for (subject, each) in profile.subjects.iter().enumerate() {
-        for stress in Stress::ALL {
+        for stress in profile.stresses(subject) {
             let [serving, safety] = limits(profile, subject, stress).map(|limit| limit.text);
             let name = format!("{} ({})", each.name, count(each.scenario.file.nodes.into(), "node"));
             rows.push(vec![
@@ -107,7 +109,11 @@ pub fn text(profile: &Profile, written: &[PathBuf]) -> String {
             ]);
 
             let found = profile.limits(subject, stress);
-            for (word, run) in [("unsafe   ", found.stops_being_safe), ("undecided", found.undecided)] {
+            let is_slow = |point| Some((point, ProfilePoint::slow_run(point)?));
+            let slow = profile.curve(subject, stress).find_map(is_slow);
+            for (word, run) in
+                [("unsafe   ", found.stops_being_safe), ("too slow ", slow), ("undecided", found.undecided)]
+            {
                 commands.extend(run.map(|(point, run)| format!("{word}  {}", repeat(profile, point, run))));
             }
         }
@@ -129,7 +135,7 @@ pub fn text(profile: &Profile, written: &[PathBuf]) -> String {
 pub fn json(profile: &Profile, written: &[PathBuf]) -> String {
     let mut rows = Vec::new();
     for (subject, each) in profile.subjects.iter().enumerate() {
-        for stress in Stress::ALL {
+        for stress in profile.stresses(subject) {
             let limits = profile.limits(subject, stress);
             let level = |point: Option<&ProfilePoint>| point.map(|point| point.level);
             let harm = limits.stops_being_safe;

@@ -2,15 +2,12 @@
 
 use crate::text::account::Account;
 use crate::text::table::{columns, count, number};
-use crate::text::vocabulary::listed;
 use crate::text::{earlier, machines};
 use crate::text::{trace, twice};
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::losses::LOST_WRITES;
 use splitbrain_core::spec::pattern::times;
 use splitbrain_core::text::sheet::Sheet;
-use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::summary::{Ending, FaultCount, Summary};
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Scenario, SeedRange, Twice, VerdictKind};
@@ -40,7 +37,7 @@ pub fn text_with(
     verbose: bool,
 ) -> String {
     let summary = &finished.summary;
-    let mut sheet = verdict(finished, &scenario.file.expect, account, verbose);
+    let mut sheet = verdict(finished, account, verbose);
     findings(&mut sheet, entry, scenario, (finished, account));
 
     sheet.gap();
@@ -52,7 +49,7 @@ pub fn text_with(
     sheet.add("leaders", [if verbose { leaders(summary) } else { Vec::new() }, account.of_terms()].concat());
     sheet.block(crate::text::properties::table(&summary.sometimes, false));
     sheet.add("faults", faults(summary, verbose));
-    sheet.add("unchecked", unchecked(summary, account));
+    sheet.add("unchecked", finished.verdict.record.lines_of_waivers());
     if let Some((seeds, latest)) = seeds {
         let (run, of_all, first) = (latest - seeds.first + 1, seeds.count(), seeds.first);
         sheet.add("seeds", [format!("{run} of {of_all} ran, starting with {first}; this is seed {seed}")]);
@@ -63,19 +60,6 @@ pub fn text_with(
     sheet.add("repeat", [repeat(scenario, seed, finished)]);
     next_steps(&mut sheet, scenario, seed, finished);
     sheet.text()
-}
-
-/// Names the checks about which a pass says nothing.
-fn unchecked(summary: &Summary, account: &Account) -> Vec<String> {
-    let mut lines = Vec::new();
-    if !summary.not_guaranteed.is_empty() {
-        lines.push(format!("with these settings, the protocol does not promise {}", listed(&summary.not_guaranteed)));
-    }
-    if account.is_progress_unchecked {
-        lines
-            .push("progress: the run ended before a client could exceed its time limit; see `run.after_faults`".into());
-    }
-    lines
 }
 
 /// Adds what explains the verdict.
@@ -140,7 +124,7 @@ fn next_steps(sheet: &mut Sheet, scenario: &Scenario, seed: u64, Finished { verd
 
 /// Says what a check requires. Its evidence says what has happened instead.
 pub(crate) fn required(entry: &Entry, check: &str) -> Option<String> {
-    let invariant = entry.family.checks().chain(GENERIC).chain(LIVENESS).find(|invariant| invariant.name == check)?;
+    let invariant = entry.invariants().find(|invariant| invariant.name == check)?;
     Some(invariant.meaning.to_owned())
 }
 
@@ -190,6 +174,9 @@ fn ran(scenario: &Scenario, summary: &Summary) -> Vec<String> {
     };
     let steps = count(summary.steps, "step");
     let mut lines = vec![format!("{length}: {steps}, {}{fate}", count(traffic.sent, "message"))];
+    if let Some(overtime) = summary.overtime {
+        lines.push(format!("{} of overtime, to judge the time limits", count(overtime.steps, "step")));
+    }
     if summary.skipped > 0 {
         lines.push(format!("{} of the schedule skipped", count(summary.skipped, "impossible line")));
     }

@@ -42,6 +42,7 @@ pub fn text(
     let Operations { begun, done, .. } = report.operations;
     sheet.add("clients", (begun > 0).then(|| format!("{} of {} completed", number(done), count(begun, "request"))));
     sheet.block(crate::text::properties::table(&report.sometimes, true));
+    sheet.add("unchecked", report.waived.clone());
     details(&mut sheet, entry, scenario, report);
 
     sheet.add("digest", [format!("{} over all seeds", report.digest)]);
@@ -86,8 +87,8 @@ fn answer<'r>(scenario: &Scenario, report: &'r SweepReport) -> (String, &'r [Str
     let bugs = report.bugs.iter().filter(|bug| bug.seeds > 0);
     caveats.extend(bugs.map(|bug| format!("the planted bug {} took effect in {}", bug.bug, number(bug.seeds))));
 
-    // A run can be too short for a time limit to apply, and a sweep does not count such runs.
-    let held = format!("Every guarantee that was checked held in {seeds}");
+    let which = if report.waived.is_empty() { "" } else { " that was checked" };
+    let held = format!("Every guarantee{which} held in {seeds}");
     (if caveats.is_empty() { held } else { format!("{held}, but {}", in_a_row(&caveats)) }, &report.reasons)
 }
 

@@ -104,10 +104,7 @@ impl Job {
         let coverage = plain_folder("--coverage", coverage.as_deref().unwrap_or(Path::new(&failures)))?;
         let options = [("--time", &time.to_string()), ("--failures", &failures), ("--coverage", &coverage)];
         let options = options.map(|(option, value)| format!("{option}={value}")).into_iter();
-        let command = self.command.replacing(
-            (&["--seeds", "--time", "--failures", "--coverage"], &["--allow-known"]),
-            options.chain(["--allow-known".to_owned()]),
-        );
+        let command = self.command.replacing((&["--seeds", "--time", "--failures", "--coverage"], &[]), options);
 
         let folders = if failures == coverage { failures.clone() } else { format!("{failures}\n{coverage}") };
         let values: [(&str, &str); _] = [

@@ -102,11 +102,7 @@ impl Default for Expect {
     }
 }
 
-/// The checks that count only if a scenario names them, because some correct runs of scenarios with unusual settings
-/// exceed their limits.
-pub(crate) const ONLY_IF_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
-
-/// The checks of families that demand more than clients can see. They too count only if a scenario names them.
+/// The checks of families that demand more than clients can see. They count only if a scenario names them.
 pub const STRICTER: [&str; 3] = ["no-deposed-reads", "no-deposed-proposals", "some-node-electable"];
 
 impl Expect {
@@ -181,12 +177,9 @@ impl Expect {
     }
 
     /// Returns the expectations that apply to every variant of a scenario. Limits and facts that must occur were chosen
-    /// for the scenario itself, but facts that must never occur stay. With `all`, really all checks count.
+    /// for the scenario itself, but facts that must never occur stay.
     pub fn of_variants(&self) -> Expect {
-        let Expect { mut holds, except, violates, stalls, .. } = self.clone();
-        if holds.iter().any(|name| name == "all") {
-            holds.extend(ONLY_IF_NAMED.map(str::to_owned).into_iter().filter(|name| !self.holds.contains(name)));
-        }
+        let Expect { holds, except, violates, stalls, .. } = self.clone();
         Expect { holds, except, violates, stalls, ..self.of_measurements() }
     }
 
@@ -233,6 +226,16 @@ impl Expect {
             }
         }
         missing
+    }
+
+    /// Returns the keys of the limits that `kept` lacks, apart from those that apply only to the scenario as written.
+    pub fn limits_beyond(&self, kept: &Expect) -> Vec<String> {
+        let mut binding = self.clone();
+        binding.forget_as_written();
+
+        let is_lost = |key: &&str| !kept.bounds().contains(key) || *key == "at-most" && kept.at_most != self.at_most;
+        let of_metrics = self.limits.keys().filter(|key| !kept.limits.contains_key(*key)).cloned();
+        binding.bounds().into_iter().filter(is_lost).map(str::to_owned).chain(of_metrics).collect()
     }
 
     /// Removes the limits that apply only to the scenario as it is written. Call this after changing a scenario.

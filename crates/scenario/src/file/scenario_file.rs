@@ -171,8 +171,8 @@ pub struct RunConfig {
     pub length: Nanos,
     /// How long clients continue to work after the last fault, before the recovery phase. During this time nothing goes
     /// wrong, and the cluster must stay within its time limits. By default it is 0s without a `plan`. With a plan it is
-    /// long enough for late messages to arrive and for a slow cluster to exceed its limits, unless those exceed
-    /// forty base timeouts. The report says if it was too short.
+    /// long enough for late messages to arrive and for a slow cluster to exceed its limits. A run that has still
+    /// not judged them goes into overtime, unless this time is shorter than the base timeout of the protocol.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub after_faults: Option<Nanos>,
     /// The maximum number of events. A run that needs more ends as undecided.

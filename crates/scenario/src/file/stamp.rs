@@ -38,7 +38,7 @@ impl ScenarioFile {
     }
 
     /// Returns whether splitbrain has written this file. It then has keys that the user has not chosen.
-    pub(crate) fn is_generated(&self) -> bool {
+    pub fn is_generated(&self) -> bool {
         self.written_by.is_some()
     }
 }

@@ -1,10 +1,12 @@
 //! The checks of what clients saw. They run once, at the end of a run.
 
 use crate::protocol::erased::ProtocolType;
-use splitbrain_core::spec::evidence::phrase;
+use splitbrain_core::spec::evidence::{evidence, phrase};
 use splitbrain_core::spec::history_check::{Checked, Failure};
+use splitbrain_core::spec::losses::LOST_WRITES;
+use splitbrain_core::text::sheet::count;
 use splitbrain_engine::erased::AnyHistory;
-use splitbrain_engine::observe::checks::Violation;
+use splitbrain_engine::observe::checks::{Violation, WRITES_SURVIVE};
 use splitbrain_engine::observe::summary::{DiskLoss, Ending, Summary};
 
 /// Runs the history checks of the family, except those that `except` names. If the run has already ended in a
@@ -66,5 +68,22 @@ fn note(checked: Checked, invariant: &'static str, summary: &mut Summary, histor
         // What has cut the run short is also why its history proves nothing.
         Err(_) if matches!(summary.ending, Ending::Undecided(_)) => {}
         Err(why) => summary.ending = Ending::Undecided(why),
+    }
+}
+
+/// Makes a violation of the lost writes that the family has counted.
+pub(crate) fn check_losses(protocol: &ProtocolType, summary: &mut Summary, except: &[String]) {
+    let invariant = WRITES_SURVIVE.name;
+    let is_own = protocol.family.invariants.iter().any(|own| own.name == invariant);
+    let Some(&(_, lost)) = summary.counted.iter().find(|(name, _)| *name == LOST_WRITES) else { return };
+    if is_own || summary.ending != Ending::Completed || except.iter().any(|left_out| left_out == invariant) {
+        return;
+    }
+
+    summary.checked.push((invariant, 1));
+    if lost > 0 {
+        let evidence = evidence!("lost-writes", "the cluster lost {}", count(lost, "acknowledged write"));
+        let (step, time) = (summary.last_step(), summary.time);
+        summary.ending = Ending::Violated(Violation { invariant, evidence, step, time, node: None });
     }
 }

@@ -15,7 +15,7 @@ const DECIMALS: usize = 12;
 const ONE: u128 = 10_u128.pow(DECIMALS as u32);
 
 pub(crate) struct Limit {
-    key: String,
+    pub key: String,
     pub metric: Metric,
     /// The side of the limit on which a value breaks it.
     breaks: Ordering,

@@ -220,7 +220,7 @@ impl Metric {
     pub fn can_measure(&self, run: &Finished, scenario: &ScenarioFile) -> bool {
         let has_all_requests = self.is_about_clients() && run.summary.time >= scenario.run.length;
         run.shows_no_violation()
-            || run.is_only_late()
+            || run.has_failed_at_end()
             || self.counts_violations()
             || self.counts_losses()
             || has_all_requests

@@ -5,6 +5,7 @@ use crate::judge::verdict::{Verdict, VerdictKind};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::erased::AnyHistory;
+use splitbrain_engine::observe::checks::WRITES_SURVIVE;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording};
 
@@ -37,13 +38,15 @@ impl Finished {
 
     /// Returns a slip of its script, unless the run has violated a check in spite of it.
     pub fn proven_slip(&self) -> Option<&str> {
-        let is_unsafe = matches!(self.summary.ending, Ending::Violated(_)) && !self.is_only_late();
+        let is_unsafe = matches!(self.summary.ending, Ending::Violated(_)) && !self.has_failed_at_end();
         self.observations.slips.first().filter(|_| !is_unsafe).map(String::as_str)
     }
 
-    /// Returns whether the run has reached its end, and has violated nothing but a time limit.
-    pub fn is_only_late(&self) -> bool {
-        matches!(&self.summary.ending, Ending::Violated(violation) if self.summary.late.contains(violation))
+    /// Returns whether the run has reached its end, although it has missed a time limit or lost writes. Its
+    /// measurements are then as good as those of a pass.
+    pub fn has_failed_at_end(&self) -> bool {
+        let Ending::Violated(violation) = &self.summary.ending else { return false };
+        self.summary.late.contains(violation) || violation.invariant == WRITES_SURVIVE.name && violation.node.is_none()
     }
 }
 

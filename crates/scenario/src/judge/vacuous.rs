@@ -1,65 +1,26 @@
-//! Explains why a run proves nothing although nothing went wrong in it.
+//! Notes what a run has exercised, and what it has not. A run that has left something out proves nothing.
 
-use crate::file::expect::{Expect, ONLY_IF_NAMED, STRICTER};
+use crate::file::expect::{Expect, STRICTER};
+use crate::judge::record::{Judgement, Record, Subject};
+use crate::judge::verdict::VerdictKind;
+use crate::judge::waiver::Waiver;
 use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::pattern::{Pattern, times};
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use std::ops::Range;
 
-/// Returns the reasons why a run that ended as expected proves nothing. Facts that did not occur are not among them:
-/// [`unreached`] reports those.
-pub(crate) fn reasons(summary: &Summary, expect: &Expect) -> Vec<String> {
-    let mut reasons = Vec::new();
-    if matches!(summary.ending, Ending::Violated(_)) {
-        // The run ended early. One of several bugs may have caused that before the others could act.
-        if summary.bugs.iter().all(|bug| bug.acted == 0) {
-            reasons.extend(idle_bugs(summary));
-        }
-        return reasons;
+/// Notes the expected facts. One that did not occur proves nothing, and neither does one that occurs in every run.
+pub(crate) fn note_facts(record: &mut Record, summary: &Summary, expect: &Expect) {
+    for (place, (pattern, seen)) in expect.reaches.iter().zip(&summary.watched).enumerate() {
+        let missed = if *seen < pattern.times {
+            Some(format!("expected {} at least {}, found {seen}", pattern.one(), times(pattern.times)))
+        } else {
+            (summary.reached_at_start.get(place) == Some(&true)).then(|| true_at_start(pattern))
+        };
+        let key = missed.is_some().then_some("reaches");
+        record.require(Subject::Limit, format!("reaches {pattern}"), missed).key = key;
     }
-    reasons.extend(idle_bugs(summary));
-    reasons.extend(summary.sometimes.missed_in_run());
-    reasons.extend(idle_faults(summary));
-    reasons.extend(summary.idle_changes.iter().map(|draw| {
-        format!("an element of `run.draws` had no effect: the run does not make this draw: {}", json!(draw))
-    }));
-    reasons.extend(unchecked(summary, expect));
-    reasons.extend(not_blocked(summary));
-    if let Some((model, None)) = summary.stronger {
-        reasons.push(format!("no violation of `{model}` was found, so the run does not show that the store is weaker"));
-    }
-    if expect.in_doubt_at_most.is_some() && summary.doubts.is_none() {
-        reasons.push("`in-doubt-at-most` was not tested: no node was in doubt".to_owned());
-    }
-    // Clients need not complete any operation if the scenario expects a broken limit or a fault that blocks them.
-    let needs_service = expect.violates.is_none() && expect.blocks.is_none() && summary.ending == Ending::Completed;
-    if needs_service && summary.clients.proving == Some(0) && !shows_blocking(summary) {
-        reasons.push(
-            "clients completed no operation that needs the cluster before the faults ended, so only the \
-             recovery was tested"
-                .to_owned(),
-        );
-    }
-    reasons
-}
-
-/// Returns whether a node was in doubt for as long as the faults lasted. The run then shows why nothing completed, and
-/// that the decision survives the wait.
-fn shows_blocking(summary: &Summary) -> bool {
-    let shown = || {
-        let faults_end = summary.time.saturating_sub(summary.settled?.0);
-        Some(summary.clients.first_fault? + summary.doubts.as_ref()?.longest()? >= faults_end)
-    };
-    shown().unwrap_or(false)
-}
-
-/// Reports the expected facts that did not occur, and those that occur in every run.
-pub(crate) fn unreached(summary: &Summary, expect: &Expect) -> Vec<String> {
-    let seen = expect.reaches.iter().zip(&summary.watched).filter(|(pattern, seen)| **seen < pattern.times);
-    let missing = seen
-        .map(|(pattern, seen)| format!("expected {} at least {}, found {seen}", pattern.one(), times(pattern.times)));
-    let at_start = expect.reaches.iter().zip(&summary.reached_at_start).filter(|(_, at_start)| **at_start);
-    missing.chain(at_start.map(|(pattern, _)| true_at_start(pattern))).collect()
 }
 
 /// Explains why a fact that occurs at the start of every run proves nothing.
@@ -69,41 +30,124 @@ pub fn true_at_start(pattern: &Pattern) -> String {
     )
 }
 
-/// Reports the planted bugs that changed nothing.
-pub(crate) fn idle_bugs(summary: &Summary) -> impl Iterator<Item = String> {
-    let idle = summary.bugs.iter().filter(|bug| bug.acted == 0);
-    idle.map(|bug| format!("the planted bug `{}` never took effect: the run is the same as without it", bug.bug))
+/// Iterates over the planted bugs that changed nothing, each with a sentence about that.
+pub(crate) fn idle_bugs(summary: &Summary) -> impl Iterator<Item = (String, String)> {
+    let why = |bug| format!("the planted bug `{bug}` never took effect: the run is the same as without it");
+    summary.bugs.iter().filter(|bug| bug.acted == 0).map(move |bug| (bug.bug.clone(), why(&bug.bug)))
 }
 
-/// Reports the required faults that had no effect. If there are none, reports whether all faults were without effect.
-fn idle_faults(summary: &Summary) -> Vec<String> {
-    let present = || summary.faults.iter().filter(|fault| fault.absent == 0);
-    let idle = present().filter(|fault| fault.effective == 0 && !fault.may_be_missing);
-    let idle: Vec<String> =
-        idle.map(|fault| format!("the fault `{}` had no effect in this run", fault.fault)).collect();
-    if idle.is_empty() && present().next().is_some() && present().all(|fault| fault.effective == 0) {
-        return vec!["no fault had an effect in this run".to_owned()];
+/// Notes the planted bugs.
+pub(crate) fn note_bugs(record: &mut Record, summary: &Summary) {
+    let active = Vec::from_iter(summary.bugs.iter().filter(|bug| bug.acted > 0));
+    for bug in &active {
+        record.require(Subject::Bug, bug.bug.clone(), None);
     }
-    idle
+
+    // One of several bugs may have ended the run before the others could act.
+    if active.is_empty() || !matches!(summary.ending, Ending::Violated(_)) {
+        idle_bugs(summary).for_each(|(bug, why)| _ = record.require(Subject::Bug, bug, Some(why)));
+    }
 }
 
-/// Reports the checks in `holds` that never ran. With `all`, reports if no check ran at all.
-fn unchecked(summary: &Summary, expect: &Expect) -> Vec<String> {
+/// Notes the faults. `chosen` has the indexes of those that the user has not written, which need not act.
+pub(crate) fn note_faults(record: &mut Record, summary: &Summary, chosen: Range<usize>) {
+    let present = || summary.faults.iter().enumerate().filter(|(_, fault)| fault.absent == 0);
+    let written = || present().filter(|(place, _)| !chosen.contains(place)).map(|(_, fault)| fault);
+
+    for (_, fault) in present().filter(|(_, fault)| fault.effective > 0) {
+        record.require(Subject::Fault, fault.fault.clone(), None);
+    }
+    for fault in written().filter(|fault| fault.effective == 0 && !fault.may_be_missing) {
+        let why = format!("the fault `{}` had no effect in this run", fault.fault);
+        record.require(Subject::Fault, fault.fault.clone(), Some(why));
+    }
+    for draw in &summary.idle_changes {
+        let why = format!("an element of `run.draws` had no effect: the run does not make this draw: {}", json!(draw));
+        record.require(Subject::Fault, "run.draws", Some(why));
+    }
+
+    // A fault that depends on chance may be missing, but not all of them.
+    if present().next().is_none() || present().any(|(_, fault)| fault.effective > 0) {
+        return;
+    }
+    if written().next().is_none() {
+        record.waive("plan", Waiver::IdlePlan);
+    } else if written().all(|fault| fault.may_be_missing) {
+        record.require(Subject::Fault, "faults", Some("no fault had an effect in this run".to_owned()));
+    }
+}
+
+/// Notes the checks that have run.
+pub(crate) fn note_passed_checks(record: &mut Record, summary: &Summary) {
+    let is_violated = |name: &str| matches!(&summary.ending, Ending::Violated(found) if found.invariant == name);
+    let is_late = |name: &str| summary.late.iter().any(|late| late.invariant == name);
+    for (name, _) in summary.checked.iter().filter(|(name, count)| *count > 0 && !is_violated(name) && !is_late(name)) {
+        record.require(Subject::Check, *name, None);
+    }
+}
+
+/// Notes the checks and the assertions that a whole run should have made. `all` leaves out those that concern only
+/// events which the run has not had.
+pub(crate) fn note_missed_checks(record: &mut Record, summary: &Summary, expect: &Expect) {
     /// These checks are always on and prove nothing about the protocol.
     const ALWAYS: [&str; 2] = ["no-panic", "time-advances"];
-    let was_checked = |name: &str| summary.checked.iter().any(|(checked, count)| *checked == name && *count > 0);
-    // Variants of a scenario count every check, and no run can make them all.
-    let every = ONLY_IF_NAMED.iter().chain(&["all"]).all(|name| expect.holds.iter().any(|held| held == name));
-    let has_all = expect.holds.iter().any(|held| held == "all");
-    let is_extra = |name: &str| every && ONLY_IF_NAMED.contains(&name) || has_all && STRICTER.contains(&name);
-    let counts = |name: &&String| *name != "all" && !expect.except.contains(name) && !is_extra(name);
-    let named = expect.holds.iter().filter(counts).filter(|name| !was_checked(name));
-    let mut reasons: Vec<String> = named.map(|name| format!("`{name}` was never checked in this run")).collect();
-    let any = summary.checked.iter().any(|(name, count)| *count > 0 && !ALWAYS.contains(name));
-    if !any && has_all {
-        reasons.push("none of the checks in `holds` ran".to_owned());
+
+    for why in summary.sometimes.missed_in_run() {
+        record.require(Subject::Check, "sometimes", Some(why));
     }
-    reasons
+
+    let was_checked = |name: &str| summary.checked.iter().any(|(checked, count)| *checked == name && *count > 0);
+    let has_all = expect.holds.iter().any(|held| held == "all");
+    // A swarm adds the stricter checks, whether or not a variant has what they concern.
+    let is_added = |name: &str| has_all && STRICTER.contains(&name);
+    let is_named = |name: &&String| *name != "all" && !expect.except.contains(name) && !is_added(name);
+    for name in expect.holds.iter().filter(is_named).filter(|name| !was_checked(name)) {
+        record.require(Subject::Check, name.clone(), Some(format!("`{name}` was never checked in this run")));
+    }
+    if has_all && !summary.checked.iter().any(|(name, count)| *count > 0 && !ALWAYS.contains(name)) {
+        record.require(Subject::Check, "all", Some("none of the checks in `holds` ran".to_owned()));
+    }
+
+    if let Some((model, None)) = summary.stronger {
+        let why = format!("no violation of `{model}` was found, so the run does not show that the store is weaker");
+        record.require(Subject::Check, model, Some(why));
+    }
+}
+
+/// Notes whether the clients were served while the faults lasted.
+pub(crate) fn note_service(record: &mut Record, summary: &Summary, expect: &Expect) {
+    // These expectations say that clients may get nothing.
+    if expect.violates.is_some() || expect.blocks.is_some() || expect.in_doubt_at_least.is_some() {
+        return;
+    }
+    let why = "clients completed no operation that needs the cluster before the faults ended, so only the recovery \
+               was tested";
+    if let Some(proving) = summary.clients.proving {
+        record.require(Subject::Operation, "workload", (proving == 0).then(|| why.to_owned()));
+    }
+}
+
+/// Notes a limit that the run has not broken. It has held only if the run could have broken it.
+pub(crate) fn note_kept_bound(record: &mut Record, key: &'static str, summary: &Summary, expect: &Expect) {
+    let missed = match key {
+        _ if matches!(summary.ending, Ending::Violated(_)) => None,
+        "blocks" => not_blocked(summary),
+        "in-doubt-at-most" if summary.doubts.is_none() => {
+            Some("`in-doubt-at-most` was not tested: no node was in doubt".to_owned())
+        }
+        "unavailable-at-most" if let Some(why) = without_load(key, summary).filter(|_| !expect.expects_failure()) => {
+            record.add(Subject::Limit, key, Judgement::giving(VerdictKind::Undecided), [why]);
+            return;
+        }
+        _ => None,
+    };
+    record.require(Subject::Limit, key, missed);
+}
+
+/// Says that a limit on what clients get has seen only a part of the run.
+pub(crate) fn without_load(key: &str, summary: &Summary) -> Option<String> {
+    let why = || format!("`{key}` was no longer judged when the load ran out: raise or remove `workload.operations`");
+    summary.not_judged.has_load_ended.then(why)
 }
 
 /// Explains why the run cannot show that a fault blocks operations.

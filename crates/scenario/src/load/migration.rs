@@ -39,6 +39,15 @@ pub(super) fn convert_workload(file: &mut ScenarioFile) {
     }
 }
 
+/// Up to 077ffa20, two time limits applied only if they were named, so every variant of a swarm named them.
+pub(super) fn convert_checks(file: &mut ScenarioFile) {
+    const FORMERLY_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
+    let holds = &mut file.expect.holds;
+    if FORMERLY_NAMED.iter().chain(&["all"]).all(|name| holds.iter().any(|held| held == name)) {
+        holds.retain(|held| !FORMERLY_NAMED.contains(&held.as_str()));
+    }
+}
+
 /// Splits "a paper; written by version 0.1.0 (cb24a9e2) with `splitbrain …`" into the user's text and the writer.
 fn split_source(source: &str) -> Option<(&str, WrittenBy)> {
     let (rest, stamp) = source.rsplit_once("written by version ")?;

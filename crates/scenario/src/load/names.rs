@@ -1,7 +1,7 @@
 //! Checks the names in a scenario against the protocol and its family: invariants, facts, operations, faults and
 //! planted bugs.
 
-use crate::file::expect::{Expect, ONLY_IF_NAMED, STRICTER};
+use crate::file::expect::{Expect, STRICTER};
 use crate::file::scenario_file::ScenarioFile;
 use crate::load::scenario::Scenario;
 use crate::protocol::erased::{Configured, ProtocolType};
@@ -12,7 +12,7 @@ use splitbrain_core::node::{Harness, Nanos, PlantedBug};
 use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_core::text::names::{meant, slip_of, unknown};
-use splitbrain_engine::observe::checks::GENERIC;
+use splitbrain_engine::observe::checks::of_every_family;
 use splitbrain_engine::observe::liveness::LIVENESS;
 
 /// The names that a family defines for scenarios, and what it allows there.
@@ -39,7 +39,8 @@ impl Vocabulary {
                 not_guaranteed.push(check.name);
             }
         }
-        invariants.extend(GENERIC.iter().chain(LIVENESS));
+        let is_own = |check: &Invariant| protocol.family.invariants.iter().any(|own| own.name == check.name);
+        invariants.extend(of_every_family().filter(|check| !is_own(check)));
         Vocabulary {
             invariants: invariants.iter().map(|invariant| invariant.name).collect(),
             not_guaranteed,
@@ -65,7 +66,7 @@ impl Vocabulary {
 pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let mut left_out = expect.left_out(&known.invariants);
     let stricter = STRICTER.iter().filter(|name| known.invariants.contains(name));
-    let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED).chain(stricter);
+    let only_if_named = known.not_guaranteed.iter().chain(stricter);
     left_out.extend(only_if_named.filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
     left_out.extend(expect.except.iter().filter(|_| known.has_own_checks).cloned());
     left_out.sort_unstable();

@@ -212,6 +212,11 @@ impl Scenario {
         }
     }
 
+    /// Marks a scenario that a search has made, and has read from its own text. The user has not chosen its keys.
+    pub fn into_variant(self) -> Self {
+        Scenario { is_variant: true, ..self }
+    }
+
     /// Returns whether no error has been found so far.
     pub fn is_valid(&self) -> bool {
         self.problems.is_empty()

@@ -33,6 +33,7 @@ impl Scenario {
         let mut file = parts.file();
         migration::convert_writer(&mut file);
         migration::convert_workload(&mut file);
+        migration::convert_checks(&mut file);
 
         // A bad entry has been removed, and so leaves a gap in its table.
         let Parts { mut problems, mut broken, .. } = parts;

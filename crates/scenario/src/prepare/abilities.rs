@@ -1,6 +1,7 @@
 //! Rejects the parts of a scenario that need something which its nodes do not have.
 
 use crate::file::scenario_file::ScenarioFile;
+use crate::load::scenario::Scenario;
 use crate::protocol::node_kind::NodeKind;
 use crate::text::problem::Problem;
 use splitbrain_core::node::order::Order;
@@ -128,7 +129,7 @@ pub(crate) fn check_order(order: Order, harness: &Harness) -> Result<(), String>
 /// Finds an operation in the script or in a `request` that belongs to another workload, or that the driver lacks.
 fn foreign_operation(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     let abilities = &harness.abilities;
-    let allowed = abilities.operations?.scripted;
+    let allowed = abilities.operations.map(|chosen| chosen.scripted);
 
     let script = file.workload.script.iter().flatten().enumerate();
     let script =
@@ -140,13 +141,31 @@ fn foreign_operation(file: &ScenarioFile, harness: &Harness) -> Option<Problem> 
 
     let is_unsupported = |name: &&str| abilities.unsupported.contains(name);
     let foreign = script.clone().find_map(|(key, line, name)| {
+        let allowed = allowed?;
         let name = name.filter(|name| !allowed.contains(name))?;
         Some(Problem::at(key, format!("`{line}` does not fit the workload: {}", unknown("operation", name, allowed))))
     });
     foreign.or_else(|| {
         let (key, _, name) = script.chain(requests).find(|(.., name)| name.as_ref().is_some_and(is_unsupported))?;
-        Some(Problem::at(key, format!("the driver has no `{}`: expected one of `config.operations`", name?)))
+        Some(Problem::at(key, unsupported(name?, harness)))
     })
+}
+
+fn unsupported(name: &str, harness: &Harness) -> String {
+    match harness.abilities.how_to_support {
+        Some(advice) => format!("`{name}` is not supported with these settings: {advice}"),
+        None => format!("the driver has no `{name}`: expected one of `config.operations`"),
+    }
+}
+
+/// Finds an operation in the user's mix for which clients would send another one.
+pub(crate) fn replaced_operation(scenario: &Scenario, harness: &Harness) -> Option<Problem> {
+    // A swarm draws its mix from all operations, and the plain workload is not the user's either.
+    let is_of_search = scenario.drawn.is_some() || scenario.is_variant || scenario.file.is_generated();
+    let is_written = !is_of_search && !scenario.has_plain_workload();
+    let is_in_mix = |name: &&&str| scenario.file.workload.mix.get(**name).is_some_and(|weight| *weight > 0);
+    let name = harness.abilities.unsupported.iter().find(is_in_mix).filter(|_| is_written)?;
+    Some(Problem::at(format!("workload.mix.{name}"), unsupported(name, harness)))
 }
 
 /// Says why a target never exists, if that is so.

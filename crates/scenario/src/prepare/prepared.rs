@@ -1,5 +1,6 @@
 //! Checks a scenario against its protocol and its family.
 
+use crate::file::expect::Expect;
 use crate::file::failures::parts::Part;
 use crate::file::network::resolve_network;
 use crate::file::regions::connect_clients;
@@ -13,7 +14,7 @@ use crate::prepare::node_configs::with_variants;
 use crate::prepare::schedule::parse_lines;
 use crate::protocol::erased::{ConfigOf, Configured, ProtocolType};
 use crate::protocol::plan::faults_of;
-use crate::protocol::time_limits::{liveness_bounds, time_after_plan};
+use crate::protocol::time_limits::{strict_bounds, time_after_plan};
 use crate::text::problem::{Problem, ProblemKind, ScenarioError};
 use splitbrain_core::node::{Delays, Harness, LONGEST, Leaders, Nanos, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
@@ -21,7 +22,9 @@ use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::erased::{AnyOp, GuestOp, TimedOp};
 use splitbrain_engine::network::model::{ClientZone, NetworkModel};
+use splitbrain_engine::observe::checks::WRITES_SURVIVE;
 use splitbrain_engine::run::schedule::Line;
+use std::ops::Range;
 
 /// A scenario of any protocol, ready to run.
 pub struct Prepared {
@@ -30,6 +33,8 @@ pub struct Prepared {
     pub(crate) declared: Scenario,
     /// That of the configuration would lack the definition of a design.
     pub(crate) protocol: ProtocolType,
+    /// The indexes of the faults that the plan has chosen.
+    pub(crate) faults_of_plan: Range<usize>,
     pub(crate) config: Box<dyn Configured>,
     pub(crate) network: NetworkModel,
     pub(crate) client_zones: Vec<ClientZone>,
@@ -76,6 +81,7 @@ impl Prepared {
         complete_workload(&mut scenario, config.as_deref(), &harness);
         let declared = scenario.clone();
         found.extend(add_plan(&mut scenario, config.as_deref(), members).err());
+        let faults_of_plan = declared.file.faults.len()..scenario.file.faults.len();
         // After an error, a key of a rate may be missing only because its value was wrong.
         if scenario.is_valid() {
             found.extend(add_failures(&mut scenario.file, protocol.family, members).err());
@@ -97,6 +103,7 @@ impl Prepared {
         found.extend(check_short_names(&scenario, config.as_deref(), &harness));
         if config.is_some() {
             found.extend(crate::prepare::abilities::problems(file, &harness, kind));
+            found.extend(crate::prepare::abilities::replaced_operation(&scenario, &harness));
             found.extend(crate::file::open_load::problem(file, &harness));
         }
         let limits = crate::judge::limits::parse(file, &protocol.measures(), &mut found);
@@ -113,11 +120,11 @@ impl Prepared {
         let (Some(config), Ok(network), true) = (config, network, found.is_empty() && scenario.is_valid()) else {
             return Err(scenario.error(found));
         };
-        let mut except = left_out(&file.expect, &vocabulary);
-        except.extend(not_promised(&*config, &file.expect).chain(harness.abilities.unused_checks).map(str::to_owned));
+        let except = excepted(&file.expect, &vocabulary, &*config, &harness, &limits);
         scenario.file.run.after_faults = after_faults;
         Ok(Prepared {
             protocol: protocol.clone(),
+            faults_of_plan,
             config,
             network,
             client_zones,
@@ -197,13 +204,16 @@ fn add_failures(file: &mut ScenarioFile, family: &Outline, members: u32) -> Resu
     Ok(())
 }
 
+/// Returns the time that a message can wait at a node: behind one from every other node and client.
+pub(crate) fn processing_max(file: &ScenarioFile) -> Nanos {
+    let senders = u64::from(file.nodes) + u64::from(file.workload.clients);
+    file.network.processing.map_or(Nanos::ZERO, |each| each.max * senders).min(LONGEST)
+}
+
 /// Returns the delays of a cluster without active faults.
 pub(crate) fn delays(file: &ScenarioFile, network: &NetworkModel) -> Delays {
-    // A message can wait behind one from every other node and client.
-    let senders = u64::from(file.nodes) + u64::from(file.workload.clients);
-    let processing = file.network.processing.map_or(0, |each| each.max.0.saturating_mul(senders));
     Delays {
-        message_max: network.message_max() + Nanos(processing).min(LONGEST),
+        message_max: network.message_max() + processing_max(file),
         sync_max: file.disk.sync.span().max,
         retry_max: file.workload.timeout + file.workload.backoff.max + file.workload.think.max,
         refusal_max: file.workload.backoff.max + file.workload.think.max,
@@ -222,7 +232,7 @@ fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &N
         ("describes its final reads", &|| _ = config.final_reads(file.nodes)),
         ("says its liveness bound", &|| _ = config.liveness_bound(file.nodes, &delays)),
         ("lists its deadlines", &|| _ = config.deadlines(file.nodes)),
-        ("says how quick it is", &|| _ = liveness_bounds(config, file, &delays, network)),
+        ("says how quick it is", &|| _ = strict_bounds(config, file, &delays)),
         ("says how long to go on after a plan", &|| _ = time_after_plan(config, file.nodes, &delays, network)),
         ("describes its configuration", &|| _ = config.configuration()),
         ("says what it does not guarantee", &|| _ = config.not_guaranteed()),
@@ -269,4 +279,23 @@ fn time_after_faults(
     let bound = config.liveness_bound(file.nodes, &delays);
     check_settling(file, (after_faults.unwrap_or_default(), bound), found);
     after_faults
+}
+
+/// Returns the checks that do not apply.
+fn excepted(
+    expect: &Expect,
+    vocabulary: &Vocabulary,
+    config: &dyn Configured,
+    harness: &Harness,
+    limits: &[Limit],
+) -> Vec<String> {
+    let mut except = left_out(expect, vocabulary);
+    let unused = harness.abilities.unused_checks.iter().copied();
+    except.extend(not_promised(config, expect).chain(unused).map(str::to_owned));
+
+    // A limit on the losses says how many the scenario allows.
+    if limits.iter().any(|limit| limit.metric.counts_losses()) {
+        except.push(WRITES_SURVIVE.name.to_owned());
+    }
+    except
 }

@@ -38,12 +38,7 @@ impl Prepared {
         let Harness { planned, abilities, .. } = self.config.harness(file.nodes);
         warnings.extend(abilities.warnings);
 
-        // A swarm draws its mix from all operations.
         let is_written = self.scenario.drawn.is_none() && !file.is_generated();
-        let is_in_mix = |name: &&&str| is_written && file.workload.mix.get(**name).is_some_and(|weight| *weight > 0);
-        for name in abilities.unsupported.iter().filter(is_in_mix) {
-            warnings.push(self.without_effect(&format!("workload.mix.{name}"), "`config.operations` does not have it"));
-        }
         if let Some((key, _)) = planned.filter(|(_, time)| *time >= end && file.schedule.is_none()) {
             warnings.push(self.without_effect(&format!("config.{key}"), &format!("`run.for` is only {end}")));
         }

@@ -36,46 +36,51 @@ pub(crate) fn too_short(config: &dyn Configured, file: &ScenarioFile, delays: &D
     if let Some(deadline) = deadlines.iter().find(|deadline| deadline.takes(delays) >= deadline.time) {
         return Some(says(&format!("config.{}", deadline.key), deadline.time, deadline.takes(delays)));
     }
-    // A client's request and its reply are messages too.
-    let takes = deadlines.iter().map(|deadline| deadline.takes(delays)).max()? + delays.message_max * 2;
+    // A client's request and its reply are messages too. It does not wait for what a timeout begins with.
+    let takes =
+        deadlines.iter().map(|deadline| deadline.takes(delays) - deadline.delay).max()? + delays.message_max * 2;
     let deadline = file.workload.deadline;
     (takes >= deadline).then(|| says("workload.deadline", deadline, takes))
 }
 
-/// Returns the time limits of the protocol on this network. Returns `None` if the protocol has none, or if the network
-/// loses too much.
-pub(crate) fn liveness_bounds(
-    config: &dyn Configured,
-    file: &ScenarioFile,
-    delays: &Delays,
-    network: &NetworkModel,
-) -> Option<LivenessBounds> {
+/// Returns the time limits of the protocol while no message is lost, if it has any.
+pub(crate) fn strict_bounds(config: &dyn Configured, file: &ScenarioFile, delays: &Delays) -> Option<LivenessBounds> {
     let nodes = file.nodes;
-    let recovery = config.recovery_bound(nodes, delays);
-    let steady = config.steady_bound(nodes, delays)?;
-    let exchange = delays.message_max * 2 + delays.sync_max * 2;
-    let lossless = LivenessBounds {
-        recovery,
-        steady,
+    // A client that asks a random node may be refused by nodes that know no leader.
+    let refusals = if file.workload.roam.is_never() { Nanos::ZERO } else { delays.refusal_max * 2 };
+    // A node that forwards a request and its reply adds a round trip.
+    let detour = if file.network.forward { delays.message_max * 2 } else { Nanos::ZERO };
+    Some(LivenessBounds {
+        recovery: config.recovery_bound(nodes, delays),
+        steady: config.steady_bound(nodes, delays)? + detour,
         attempt: delays.retry_max,
-        average: config.average_bound(nodes, delays),
+        average: config.average_bound(nodes, delays).map(|average| average + refusals + detour),
         heard: config.heard_bound(nodes, delays),
         unnoticed: config.base_timeout(),
         due: config.due_bound(delays).unwrap_or(FOREVER),
-        exchange,
+        exchange: delays.message_max * 2 + delays.sync_max * 2,
         batch: config.batch(),
-    };
+    })
+}
+
+/// Widens the strict limits for the losses of a network. Returns `None` if it loses too much.
+pub(crate) fn bounds_on(
+    lossless: LivenessBounds,
+    file: &ScenarioFile,
+    network: &NetworkModel,
+) -> Option<LivenessBounds> {
+    let LivenessBounds { recovery, steady, attempt, .. } = lossless;
     let lossy = LivenessBounds { average: None, heard: None, due: FOREVER, ..lossless };
     match loss(&file.network, network) {
         Loss::None => Some(lossless),
         // At least one of twenty attempts succeeds, even if each needs a dozen messages. The limit also allows for new
         // elections.
         Loss::Little => {
-            let steady = steady * 2 + recovery + delays.retry_max * 20;
+            let steady = steady * 2 + recovery + attempt * 20;
             Some(LivenessBounds { recovery: recovery * 2, steady, ..lossy })
         }
         Loss::Some => {
-            let steady = (steady + recovery) * 4 + delays.retry_max * 40;
+            let steady = (steady + recovery) * 4 + attempt * 40;
             Some(LivenessBounds { recovery: recovery * 4, steady, ..lossy })
         }
         Loss::Much => None,
@@ -83,7 +88,7 @@ pub(crate) fn liveness_bounds(
 }
 
 /// Returns how long clients continue to work after the faults of a plan: long enough to detect a cluster that exceeds
-/// its time limits. If that takes more than forty base timeouts of the protocol, returns only four of them.
+/// its time limits. If that takes more than forty base timeouts, returns four, and overtime does the rest at less cost.
 pub(crate) fn time_after_plan(config: &dyn Configured, nodes: u32, delays: &Delays, network: &NetworkModel) -> Nanos {
     let pace = config.base_timeout();
     // In a family with leaders, the cluster has usually recovered after one or two elections.
@@ -112,8 +117,7 @@ const FOREVER: Nanos = Nanos(u64::MAX);
 fn loss(config: &NetworkConfig, network: &NetworkModel) -> Loss {
     let of_links = network.models.iter().chain([&network.clients]).map(of_link).max().unwrap_or(Loss::None);
     match (config.transport, of_links) {
-        // A queue at a node has no limit, and neither has the backoff after lost packets.
-        _ if config.processing.is_some() => Loss::Much,
+        // The backoff after lost packets has no limit.
         (Transport::Tcp, Loss::Little | Loss::Some | Loss::Much) => Loss::Much,
         // The first messages to a node that has restarted are lost with their connection.
         (Transport::Tcp, Loss::None) => Loss::Little,
@@ -124,7 +128,7 @@ fn loss(config: &NetworkConfig, network: &NetworkModel) -> Loss {
 }
 
 fn of_link(model: &LinkModel) -> Loss {
-    if model.straggle.is_some() || model.bandwidth.is_some() {
+    if model.straggle.is_some() {
         return Loss::Much;
     }
     match model.loss.parts() + model.corruption.parts() {

@@ -78,9 +78,10 @@ impl Prepared {
         let mut run = if worse_is_second { second } else { first };
         if self.config.may_differ() && matches!(run.summary.ending, Ending::Violated(_) | Ending::Stalled(_)) {
             run.summary.ending = Ending::Undecided("a run that cannot be repeated is not judged".to_owned());
-            run.verdict = Verdict::on(&run.summary, &self.scenario.file.expect);
+            run.verdict = Verdict::of_spoiled_run(&run.summary.ending, &self.scenario.file.expect);
         } else if self.config.may_differ() && run.verdict.kind == VerdictKind::Unmet {
-            run.verdict.kind = VerdictKind::Undecided;
+            let spoiled = Ending::Undecided(run.verdict.reasons.join("; "));
+            run.verdict = Verdict::of_spoiled_run(&spoiled, &self.scenario.file.expect);
         }
         if self.config.may_differ() {
             run.verdict.reasons.push(likely_source(&run.observations.host_inputs));
@@ -143,8 +144,8 @@ impl Finished {
                 let kind = self.verdict.kind;
                 let before = (kind != VerdictKind::Pass && difference.verdicts.contains(&kind))
                     .then(|| format!("besides, one of them ended as {kind}:"));
-                let reasons = [says].into_iter().chain(before).chain(self.verdict.reasons).collect();
-                self.verdict = Verdict { kind: VerdictKind::Nondeterministic, reasons, unmet: None };
+                let reasons = [says].into_iter().chain(before).chain(self.verdict.reasons.clone()).collect();
+                self.verdict.amend("repeats", VerdictKind::Nondeterministic, reasons);
             }
         }
         self.twice = Some(twice);

@@ -2,7 +2,9 @@
 
 use crate::judge::metric::Metric;
 use crate::judge::outcome::{AnyRun, Finished};
-use crate::judge::verdict::{Verdict, VerdictKind};
+use crate::judge::record::{Judgement, Subject};
+use crate::judge::vacuous::without_load;
+use crate::judge::verdict::VerdictKind;
 use crate::prepare::prepared::Prepared;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::Sample;
@@ -19,7 +21,7 @@ impl Prepared {
         let mut run =
             Finished { verdict, summary, history: lines, recording, operations, measured, twice, observations };
 
-        let (file, mut missed) = (&self.scenario.file, Vec::new());
+        let (file, mut record) = (&self.scenario.file, std::mem::take(&mut run.verdict.record));
         for limit in &self.limits {
             if let Metric::OfFamily(family) = &limit.metric {
                 let place = self.protocol().measures().iter().position(|measure| measure.name == family.name());
@@ -28,16 +30,16 @@ impl Prepared {
                     sample => sample,
                 });
             }
-            missed.extend(limit.judge(limit.metric.sample_from(&run, file, Nanos::ZERO), file.workload.deadline));
+            let missed = limit.judge(limit.metric.sample_from(&run, file, Nanos::ZERO), file.workload.deadline);
+            let unseen = || without_load(&limit.key, &run.summary).filter(|_| limit.metric.is_about_clients());
+            let (kind, why) = missed.or_else(|| Some((VerdictKind::Undecided, unseen()?))).unzip();
+
+            let judgement = kind.map_or(Judgement::Held, Judgement::giving);
+            let key = (kind == Some(VerdictKind::Unmet)).then_some("limit");
+            record.add(Subject::Limit, limit.key.clone(), judgement, why).key = key;
         }
 
-        let Finished { mut verdict, summary, recording, observations, .. } = run;
-        if let Some(kind) = missed.iter().map(|(kind, _)| *kind).max_by_key(|kind| kind.badness()) {
-            if kind.badness() > verdict.kind.badness() {
-                verdict = Verdict { kind, reasons: Vec::new(), unmet: (kind == VerdictKind::Unmet).then_some("limit") };
-            }
-            verdict.reasons.extend(missed.into_iter().map(|(_, why)| why));
-        }
+        let (Finished { summary, recording, observations, .. }, verdict) = (run, record.verdict());
         AnyRun { verdict, summary, history, recording, observations }
     }
 }

@@ -42,7 +42,7 @@ impl Prepared {
 
         // The skipped lines may be all that the schedule was meant to test.
         if run.verdict.kind == VerdictKind::Pass && !expects_failure {
-            run.verdict.kind = VerdictKind::Vacuous;
+            run.verdict.amend("schedule", VerdictKind::Vacuous, Vec::new());
         }
         run.verdict.reasons.push(outdated.to_string());
         run.observations.outdated = Some(outdated);

@@ -89,8 +89,10 @@ impl Prepared {
     }
 
     /// Returns [`FamilySpec::PROBING`](splitbrain_core::spec::family::FamilySpec::PROBING).
-    pub fn probing_operations(&self) -> &'static [&'static str] {
-        self.protocol().family.with_workload(&self.harness()).probing
+    pub fn probing_operations(&self) -> Vec<&'static str> {
+        let harness = self.harness();
+        let probing = self.protocol().family.with_workload(&harness).probing.iter().copied();
+        probing.filter(|name| !harness.abilities.unsupported.contains(name)).collect()
     }
 
     /// Returns whether clients repeat requests, so that the protocol must cope with copies.
@@ -117,11 +119,11 @@ impl Prepared {
         self.usually_too_short()
     }
 
-    /// Returns whether the clients continue after the faults, and are then held to the time limit of `progress`.
-    pub fn limits_progress_after_faults(&self) -> bool {
-        let (file, setup) = (&self.scenario.file, self.setup(0, false));
-        let counts = file.expect.stalls.is_none() && !self.except.iter().any(|check| check == "progress");
-        counts && file.schedule.is_none() && setup.after_faults > Nanos::ZERO && setup.bounds_after_faults.is_some()
+    /// Returns whether any link loses or damages anything, always or under a fault.
+    pub fn can_lose_messages(&self) -> bool {
+        let links = self.network.models.iter().chain([&self.network.clients]);
+        let of_faults = self.network.changes.iter().flat_map(|change| [change.loss, change.corruption]).flatten();
+        links.flat_map(|link| [link.loss, link.corruption]).chain(of_faults).any(|chance| !chance.is_never())
     }
 
     /// Returns whether an open load can replace the clients.

@@ -2,18 +2,22 @@
 
 use crate::judge::observations::{Repeat, RunOptions};
 use crate::judge::outcome::{AnyRun, Divergence, Finished};
+use crate::judge::record::Record;
 use crate::judge::verdict::Verdict;
 use crate::prepare::prepared::Prepared;
 use splitbrain_core::spec::measure::{Arguments, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::outside_of_steps;
+use std::ops::Range;
 
 /// Something that can run from any seed: a scenario, or a swarm that draws a different scenario for each seed.
 pub trait Seeded: Send + Sync {
     /// Runs from `seed`.
     fn run(&self, seed: u64, options: RunOptions) -> Finished;
-    /// Returns [`Harness::allows_idle_faults`](splitbrain_core::node::Harness::allows_idle_faults).
-    fn allows_idle_faults(&self) -> bool;
+    /// Returns the indexes of the faults that need not act, because the user has not written them.
+    fn chosen_faults(&self) -> Range<usize>;
+    /// Returns a record with the waivers that apply to every seed.
+    fn waivers(&self) -> Record;
     /// Records runs from `seed` until two traces differ, and returns the first difference. Returns `None` if no traces
     /// differ.
     fn find_divergence(&self, seed: u64) -> Option<Divergence>;
@@ -24,8 +28,12 @@ impl Seeded for Prepared {
         Prepared::run(self, seed, options)
     }
 
-    fn allows_idle_faults(&self) -> bool {
-        self.harness().allows_idle_faults
+    fn chosen_faults(&self) -> Range<usize> {
+        Prepared::chosen_faults(self, &self.harness())
+    }
+
+    fn waivers(&self) -> Record {
+        Prepared::waivers(self)
     }
 
     fn find_divergence(&self, seed: u64) -> Option<Divergence> {
@@ -59,7 +67,7 @@ impl Prepared {
         let lines = || if has_lines { self.named_by_promise(history.json_lines()) } else { Vec::new() };
         let history = catch_panic(lines).unwrap_or_else(|panic| {
             summary.ending = outside_of_steps(self.protocol().family, panic, summary.steps, summary.time);
-            verdict = Verdict::on(&summary, &self.scenario.file.expect);
+            verdict = Verdict::of_spoiled_run(&summary.ending, &self.scenario.file.expect);
             Vec::new()
         });
         Finished { verdict, summary, history, recording, operations, measured, twice: None, observations }

@@ -1,39 +1,31 @@
 //! Runs a prepared scenario and compares the result with its expectations.
 
-use crate::file::delays::SyncTime;
 use crate::judge::history;
 use crate::judge::metric::Metric;
 use crate::judge::observations::{Detour, Observations, RunOptions};
 use crate::judge::outcome::AnyRun;
-use crate::judge::verdict::{Verdict, VerdictKind};
+use crate::judge::record::Judgement::NotJudged;
+use crate::judge::verdict::VerdictKind;
 use crate::load::names::not_promised;
 use crate::prepare::prepared::{Prepared, delays};
 use crate::protocol::mixed_cluster::summed;
-use crate::protocol::time_limits::{judge_liveness, liveness_bounds, too_short};
-use serde_json::json;
-use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
+use crate::protocol::time_limits::{judge_liveness, too_short};
 use splitbrain_core::programs::external::Surroundings;
 use splitbrain_core::programs::failpoints::Observed;
 use splitbrain_core::programs::monitor::Monitor;
 use splitbrain_core::spec::evidence::phrase;
 use splitbrain_engine::cluster::panics::catch_panic;
-use splitbrain_engine::config::{DiskConfig, NetworkConfig, Transport, WorkloadConfig};
 use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
-use splitbrain_engine::network::latency::Draw;
-use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::checks::outside_of_steps;
-use splitbrain_engine::observe::liveness::LivenessBounds;
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
-use splitbrain_engine::run::{setup::Delivery, setup::Setup, timed::run_any};
+use splitbrain_engine::run::setup::{Overtime, Setup};
+use splitbrain_engine::run::timed::run_any;
 use std::rc::Rc;
 
 /// The check that no server exits.
 pub(super) const KEEPS_RUNNING: &str = "keeps-running";
-
-/// The pause of clients whose links have no latency. They then work about as often as on the default network.
-const THINK_WITHOUT_LATENCY: Nanos = Nanos::from_millis(10);
 
 impl Prepared {
     /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
@@ -76,9 +68,8 @@ impl Prepared {
             run.observations.slips = watcher.proven_slips(self.scenario.file.nodes);
         }
         // A slip can hide a violation, but takes nothing from one that has happened as expected.
-        let is_clean = run.summary.ending == Ending::Completed && run.verdict.kind == VerdictKind::Pass;
-        if is_clean && !run.observations.slips.is_empty() {
-            run.verdict = Verdict { kind: VerdictKind::Vacuous, reasons: run.observations.slips.clone(), unmet: None };
+        if run.summary.ending == Ending::Completed && !run.observations.slips.is_empty() {
+            run.verdict.amend("script", VerdictKind::Vacuous, run.observations.slips.clone());
         }
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
@@ -91,6 +82,21 @@ impl Prepared {
     }
 
     fn run_timed(&self, seed: u64, options: &mut RunOptions, surroundings: &Surroundings) -> AnyOutcome {
+        let outcome = self.run_on_engine(seed, options, surroundings, Overtime::Untold);
+        let has_failed_later = outcome.summary.overtime.is_some_and(|overtime| overtime.has_failed);
+        if has_failed_later && (options.record || options.story) {
+            return self.run_on_engine(seed, options, surroundings, Overtime::Told);
+        }
+        outcome
+    }
+
+    fn run_on_engine(
+        &self,
+        seed: u64,
+        options: &mut RunOptions,
+        surroundings: &Surroundings,
+        overtime: Overtime,
+    ) -> AnyOutcome {
         let mut blueprint = self.timed_blueprint(seed);
         blueprint.surroundings = Surroundings { salt: blueprint.surroundings.salt, ..surroundings.clone() };
         let limits = |is_needed: fn(&Metric) -> bool| self.limits.iter().any(|limit| is_needed(&limit.metric));
@@ -102,6 +108,9 @@ impl Prepared {
         }
 
         let mut setup = Setup { twins: options.twins, ..self.setup(seed, options.record) };
+        if self.allows_overtime() {
+            setup.overtime = overtime;
+        }
         if let Some(Detour { redraw, length }) = options.detour.clone() {
             (setup.redraw, setup.run_for) = (redraw, length);
         }
@@ -149,16 +158,6 @@ impl Prepared {
         play(&self.script(lines, record), blueprint)
     }
 
-    /// Names a kind of message that the scenario relies on in vain. If the protocol lists its kinds, those of the
-    /// faults were checked already.
-    fn unsent_kind(&self, of_connection: &[String], of_faults: &[String]) -> Option<String> {
-        if let Some(kind) = of_connection.first() {
-            return Some(format!("no node has sent `{kind}`, which `network.second_connection` names: see `trace`"));
-        }
-        let kind = of_faults.first().filter(|_| self.config.message_kinds().is_empty())?;
-        Some(format!("no node has sent `{kind}` during the fault whose `messages` name it: see `trace`"))
-    }
-
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
         let AnyOutcome {
@@ -180,8 +179,6 @@ impl Prepared {
             (summary.leaderless, summary.leaderless_since) = (None, None);
             (summary.term_bumps, summary.leader_changes) = (None, None);
         }
-        let of_plan = summary.faults.iter_mut().skip(self.declared.file.faults.len());
-        of_plan.for_each(|fault| fault.may_be_missing = true);
         summary.sometimes.except(&self.except);
         let may_stall = self.scenario.file.expect.stalls.is_some();
         let described = self.config.configuration();
@@ -203,19 +200,18 @@ impl Prepared {
             violation.evidence = phrase!("{}; {why}", violation.evidence);
         }
         judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
-        let excused = self.harness().allows_idle_faults.then(|| std::mem::take(&mut summary.faults));
-        let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
-        summary.faults.extend(excused.into_iter().flatten());
-        if (verdict.kind, &summary.ending) == (VerdictKind::Pass, &Ending::Completed)
-            && let Some(why) = self.unsent_kind(&idle_kinds, &idle_kinds_of_faults)
-        {
-            verdict = Verdict { kind: VerdictKind::Vacuous, reasons: vec![why], unmet: None };
+        history::check_losses(self.protocol(), &mut summary, &self.except);
+
+        let mut record = self.record(&summary, &requests);
+        if summary.ending == Ending::Completed {
+            self.note_kinds_of_messages(&mut record, &idle_kinds, &idle_kinds_of_faults);
         }
-        if let Some(unmet) =
-            self.unavailable(&summary).filter(|_| verdict.kind.badness() <= VerdictKind::Vacuous.badness())
-        {
-            verdict = Verdict { kind: VerdictKind::Unmet, reasons: vec![unmet], unmet: Some("availability") };
-        }
+        // A hunt adds up which time limits its runs have judged.
+        let is_missed = |name: &&str| record.iter().any(|it| it.name == *name && matches!(it.judgement, NotJudged(_)));
+        let missed = Vec::from_iter(summary.not_judged.time_limits.iter().copied().filter(is_missed));
+        summary.checked.extend(missed.into_iter().map(|name| (name, 0)));
+
+        let mut verdict = record.verdict();
         if let Ending::Unplayable(line) = &summary.ending {
             let place = self.scenario.place_of(&format!("schedule[{}]", line.place));
             let place = place.map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
@@ -224,17 +220,6 @@ impl Prepared {
         let observations =
             Observations { requests, replica_sets, marks, story: story.unwrap_or_default(), ..Observations::default() };
         AnyRun { verdict, summary, history, recording, observations }
-    }
-
-    /// Says if too few operations have completed. The limit does not apply to variants, which have other faults.
-    fn unavailable(&self, summary: &Summary) -> Option<String> {
-        let applies = summary.ending == Ending::Completed && self.scenario.drawn.is_none() && self.schedule.is_none();
-        let least = self.harness().availability.filter(|_| applies)?;
-        let (done, begun) = (summary.clients.done, summary.clients.begun);
-        // The limit has been rounded to parts of 2^32, so the share is rounded up.
-        let share = Chance::from_parts((u128::from(done) << 32).div_ceil(begun.max(1).into()) as u64);
-        let why = || format!("{done} of {begun} operations completed, but the availability must be {}", json!(least));
-        (begun > 0 && share < least).then(why)
     }
 
     pub(crate) fn script(&self, lines: &[Line<AnyOp>], record: bool) -> Script<AnyOp> {
@@ -250,126 +235,4 @@ impl Prepared {
             record,
         }
     }
-
-    pub(crate) fn usually_too_short(&self) -> Option<String> {
-        let file = &self.scenario.file;
-        let delays = delays(file, &self.network);
-        let sync_median = self.measured_sync().map_or(within(1 << 63, file.disk.sync.span()), |draw| draw.median());
-        let usual = Delays { message_max: self.network.message_median(), sync_max: sync_median, ..delays };
-        too_short(&*self.config, file, &usual)
-    }
-
-    pub(crate) fn setup(&self, seed: u64, record: bool) -> Setup {
-        let file = &self.scenario.file;
-        let delays = delays(file, &self.network);
-        // The limits leave room for timeouts that expire occasionally, so median delays are enough for this decision.
-        let is_quick = self.usually_too_short().is_none();
-        let bounds = |network: &NetworkModel| {
-            let bounds = liveness_bounds(&*self.config, file, &delays, network).filter(|_| is_quick)?;
-            // A client that asks a random node may be refused by nodes that know no leader.
-            let refusals = if file.workload.roam.is_never() { Nanos::ZERO } else { delays.refusal_max * 2 };
-            Some(LivenessBounds { average: bounds.average.map(|average| average + refusals), ..bounds })
-        };
-        Setup {
-            nodes: file.nodes,
-            network: self.network.clone(),
-            client_zones: self.client_zones.clone(),
-            delivery: self.delivery(),
-            disk: DiskConfig { sync: file.disk.sync.span(), budget: file.disk.budget },
-            measured_sync: self.measured_sync(),
-            faults: file.faults.clone(),
-            workload: self.workload(),
-            run_for: file.faults_end(),
-            events_max: file.run.events,
-            memory_max: Some(file.run.memory),
-            bounds: bounds(&self.network),
-            too_short: too_short(&*self.config, file, &delays).or_else(|| self.equal_timeouts()),
-            after_faults: file.run.after_faults.unwrap_or_default(),
-            bounds_after_faults: bounds(&healed(&self.network)),
-            deaf_are_harmless: self.config.deaf_are_harmless(),
-            keeps_connected_leaders: self.config.keeps_connected_leaders(),
-            liveness_bound: self.config.liveness_bound(file.nodes, &delays),
-            exchange: delays.message_max * 2 + delays.sync_max * 2,
-            disk_budget: file.disk.budget.unwrap_or((file.nodes - 1) / 2),
-            survivors: file.run.survivors.clone(),
-            needs: self.config.needs(file.nodes),
-            final_reads: self.config.final_reads(file.nodes),
-            watched: file.expect.watched(),
-            blocks: file.expect.blocks.as_ref().and_then(|blocks| {
-                file.faults.iter().position(|fault| fault.name.as_deref() == Some(blocks.fault.as_str()))
-            }),
-            except: self.except.clone(),
-            redraw: file.run.redraw.clone(),
-            draws: file.run.draws.clone(),
-            seed,
-            record,
-            twins: false,
-        }
-    }
-
-    fn delivery(&self) -> Delivery {
-        let NetworkConfig { transport, user_timeout, duplex, forward, processing, .. } = self.scenario.file.network;
-        let second_connection = self.scenario.file.network.second_connection.clone();
-        let is_tcp = transport == Transport::Tcp && !self.kind().makes_connections;
-        Delivery { is_tcp, user_timeout, is_duplex: duplex, second_connection, forwards: forward, processing }
-    }
-
-    fn measured_sync(&self) -> Option<Draw> {
-        let SyncTime::Drawn(delay) = &self.scenario.file.disk.sync else { return None };
-        Some(crate::file::delays::quantiles::resolve(delay))
-    }
-
-    fn workload(&self) -> WorkloadConfig {
-        let (mut declared, harness) = (self.scenario.file.workload.clone(), self.harness());
-        // Without pauses, a simulated second would start hundreds of processes.
-        if harness.abilities.runs_commands && declared.think.max == Nanos::ZERO {
-            declared.think.max = self.config.base_timeout() * 2;
-        }
-        if declared.rate.is_some() {
-            declared.warm_up.get_or_insert_with(|| self.scenario.file.usual_warm_up());
-        }
-        // Without a limit and without any delay, clients could do all their operations before any time passes.
-        let is_unlimited = declared.operations == WorkloadConfig::default().operations;
-        if is_unlimited && declared.think.max == Nanos::ZERO && self.network.clients.message_max() == Nanos::ZERO {
-            declared.think = THINK_WITHOUT_LATENCY.into();
-        }
-        if !harness.has_no_clients {
-            return declared;
-        }
-        WorkloadConfig { clients: 0, bound: 0, rate: None, arrivals: None, ..declared }
-    }
-
-    /// Prepares the protocol for a timed run.
-    pub(crate) fn timed_blueprint(&self, seed: u64) -> Blueprint {
-        let mut blueprint = self.config.blueprint();
-        blueprint.surroundings.salt = if self.protocol().uses_salt { seed } else { 0 };
-        blueprint.damages_named_disks = self.scenario.file.disk.budget.is_none();
-        blueprint.read_back = self.scenario.file.run.read_back;
-        blueprint.cut_off = self.scenario.file.run.cut_off;
-        blueprint.harness = self.harness();
-        blueprint.first_members = crate::load::resolve::members::first_members(&self.scenario.file, self.protocol());
-        blueprint.script = self.script.clone();
-        blueprint.guest_ops = self.guest_ops.clone();
-        blueprint.disk_groups = self.disk_groups(blueprint.surroundings.salt);
-        blueprint
-    }
-
-    /// Returns the protocol's groups of disks. A budget in the scenario applies to each of them.
-    fn disk_groups(&self, salt: u64) -> Vec<Need> {
-        let file = &self.scenario.file;
-        let mut groups = self.config.disk_groups(file.nodes, salt);
-        if let Some(budget) = file.disk.budget {
-            for group in &mut groups {
-                group.at_least = (group.nodes.len() as u32).saturating_sub(budget);
-            }
-        }
-        groups
-    }
-}
-
-/// Returns the network as it is after all faults have ended.
-fn healed(network: &NetworkModel) -> NetworkModel {
-    let mut network = network.clone();
-    network.heal();
-    network
 }

@@ -111,7 +111,7 @@ impl Trunk {
     /// Goes through the text, so that a branch has exactly the checks and the run of its saved file.
     fn prepare(&self, file: &ScenarioFile) -> Result<Box<Prepared>, ScenarioError> {
         let text = file.to_json().expect("a scenario is plain data").to_string();
-        self.entry.load(Scenario::parse_with_recovery(&text, &self.scenario.origin, &[])?)
+        self.entry.load(Scenario::parse_with_recovery(&text, &self.scenario.origin, &[])?.into_variant())
     }
 }
 

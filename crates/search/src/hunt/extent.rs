@@ -6,11 +6,17 @@ use splitbrain_registry::Entry;
 use splitbrain_scenario::Scenario;
 use splitbrain_scenario::exercised::{IdleFeature, Struck};
 
+/// Returns a line for each reason for which the scenario of a hunt leaves checks out.
+pub fn waivers(candidates: &[Candidate]) -> Vec<String> {
+    candidates.first().map(|candidate| candidate.swarm.plain().waivers().lines_of_waivers()).unwrap_or_default()
+}
+
 impl Hunt {
     /// Returns the labelled lines that follow the verdict `pass`.
     pub fn limits_of_pass(&self, entry: &Entry, scenario: &Scenario, candidates: &[Candidate]) -> Vec<String> {
         let mut lines = self.extent(candidates);
         lines.extend(self.untested(entry, scenario).iter().map(|what| Sheet::line("untested", what)));
+        lines.extend(waivers(candidates).iter().map(|what| Sheet::line("unchecked", what)));
         lines
     }
 

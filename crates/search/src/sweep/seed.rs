@@ -7,7 +7,7 @@ use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::{Ending, FaultCount};
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Name, Record};
-use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Seeded, Twice, VerdictKind};
+use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Seeded, Twice, VerdictKind, Waiver};
 use std::io::Write;
 
 /// The result of one seed. A file has millions of them, so numbers have no names, and what is empty is left out.
@@ -39,6 +39,9 @@ pub(super) struct SeedResult {
     pub sometimes: Sometimes,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub twice: Option<Repetition>,
+    /// The waivers that other seeds may lack.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub waived: Vec<Waiver>,
 }
 
 /// The steps, the operations that began and that completed, and the messages. The sum of the latencies, the longest
@@ -166,6 +169,7 @@ fn record(Finished { summary, verdict, twice, observations, .. }: Finished) -> R
         counted: summary.counted.into_iter().map(|(name, count)| (Name(name), count)).collect(),
         sometimes: summary.sometimes,
         twice: twice.map(Repetition::of),
+        waived: verdict.record.waivers().into_iter().filter(|waiver| waiver.depends_on_seed()).collect(),
     };
     Record { digest: summary.digest, failure, result }
 }

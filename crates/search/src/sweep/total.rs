@@ -6,11 +6,13 @@ use crate::measured::Measured;
 use crate::outcomes::{Outcomes, Shown};
 use splitbrain_core::node::{Digest, Nanos, SortedMap};
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_core::text::sheet::count;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_results::Record;
-use splitbrain_scenario::{Expect, SeedRange, VerdictKind};
+use splitbrain_scenario::{Expect, SeedRange, Seeded, TIME_LIMITS, VerdictKind, Waiver};
 use std::collections::BTreeMap;
 use std::hash::Hasher;
+use std::ops::Range;
 
 /// The totals of all seeds so far.
 #[derive(Default)]
@@ -26,7 +28,11 @@ pub(super) struct Total {
     pub steps: u64,
     pub operations: Operations,
     pub faults: Vec<FaultCount>,
-    pub allows_idle_faults: bool,
+    /// The indexes of the faults that need not act.
+    pub chosen_faults: Range<usize>,
+    /// The lines of the waivers that apply to every seed, and the number of seeds for each of the others.
+    waived: Vec<String>,
+    waived_in_seeds: BTreeMap<Waiver, u64>,
     pub bugs: Vec<BugTotal>,
     pub counted: BTreeMap<&'static str, Counted>,
     pub reached: Vec<u64>,
@@ -39,9 +45,10 @@ pub(super) struct Total {
 }
 
 impl Total {
-    pub fn new(expect: &Expect, allows_idle_faults: bool) -> Self {
+    pub fn new(expect: &Expect, ready: &dyn Seeded) -> Self {
         Total {
-            allows_idle_faults,
+            chosen_faults: ready.chosen_faults(),
+            waived: ready.waivers().lines_of_waivers(),
             reached: vec![0; expect.reaches.len()],
             reached_at_start: vec![false; expect.reaches.len()],
             ..Total::default()
@@ -85,6 +92,7 @@ impl Total {
 
     fn add_counters(&mut self, result: &SeedResult, expect: &Expect) {
         self.sometimes.merge(&result.sometimes);
+        result.waived.iter().for_each(|waiver| *self.waived_in_seeds.entry(*waiver).or_default() += 1);
         self.faults.resize(result.faults.len(), FaultCount::default());
         for (sum, Fault(fault, counts)) in self.faults.iter_mut().zip(&result.faults) {
             sum.fault.clone_from(fault);
@@ -157,6 +165,9 @@ impl Total {
         failures.sort_by(|a, b| (a.shortest_steps, &a.cause).cmp(&(b.shortest_steps, &b.cause)));
         let (verdict, reasons) = self.verdict(&failures, asked, expect);
         let reached = expect.reaches.iter().map(ToString::to_string).zip(self.reached).collect();
+        for (waiver, seeds) in self.waived_in_seeds {
+            self.waived.push(format!("in {}, {}", count(seeds, "seed"), waiver.line(TIME_LIMITS)));
+        }
         SweepReport {
             seeds: match self.count {
                 0 => "none".to_owned(),
@@ -180,6 +191,7 @@ impl Total {
             digest: self.digest.to_string(),
             verdict,
             reasons,
+            waived: self.waived,
             sometimes: self.sometimes,
         }
     }

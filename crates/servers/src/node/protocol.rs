@@ -9,9 +9,6 @@ use splitbrain_core::node::{
 use splitbrain_core::programs::external::{Abilities, NamedAction};
 use std::path::PathBuf;
 
-const UNATTENDED: &str = "without `config.driver` or `config.tests`, nothing calls the servers: a run checks only that \
-    they keep running, become ready and keep their own assertions";
-
 impl Protocol for Server {
     const ABOUT: &'static str = "unmodified Linux servers, such as etcd and Redis, on simulated TCP, UDP and disks";
     const SOURCE: &'static str = "RFC 9293 (TCP); Pillai et al. 2014 (what file systems keep in a crash)";
@@ -127,12 +124,13 @@ fn abilities(config: &Config, nodes: u32) -> Abilities {
         runs_commands: workload == Workload::Tests,
         trusts_clocks: workload == Workload::Lock,
         is_durable: config.durable,
+        may_lose_writes: config.may_lose > Nanos::ZERO,
+        is_unattended: config.is_unattended(),
         has_setup: config.has_setup(),
         reads_first: replaces_values && (config.reads_first || config.reads_from.is_some()),
         reads_from: config.reads_from.filter(|_| replaces_values),
         ..Abilities::default()
     };
-    abilities.warnings.extend(config.is_unattended().then(|| UNATTENDED.to_owned()));
     if workload != Workload::KeyValue || config.has_clients() {
         abilities.entry_nodes = config.entry_nodes(nodes);
     }

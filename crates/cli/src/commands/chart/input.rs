@@ -61,9 +61,6 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
         check_short_names(&input.experiment, args)?;
         warn_of_missing_points(&input.experiment);
         warn_of_replaced_clients(&input.experiment, args);
-        for point in &input.experiment.points {
-            set_aside::in_measurement(&input.experiment.origin, point.ready.scenario());
-        }
         inputs.push(input);
     }
     Ok(inputs)
@@ -108,6 +105,8 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
     }
     strict.file.scenario = scenario.as_object().cloned().unwrap_or_default();
     options::apply(args, &mut strict.file);
+    strict.file.has_one_reading = catalog.has_one_reading;
+    let is_built_in = catalog.is_built_in(&strict.text);
 
     let seeds = in_block(args.chosen_seeds().unwrap_or(strict.file.seeds), args.block)?;
     let experiment = Experiment::of(catalog.entries, strict, Some(seeds)).map_err(|error| {
@@ -117,6 +116,9 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
             None => Failure::Scenario(error),
         }
     })?;
+    for point in experiment.points.iter().filter(|_| !is_built_in) {
+        set_aside::refuse_in_measurement(catalog, point.ready.scenario())?;
+    }
     let (command, text) = (repeat(&[&experiment.origin], args), format!("{:#}\n", json!(experiment.file)));
     Ok(Input { stem: last_part(&experiment.id).to_owned(), command, text, experiment, sources })
 }
@@ -146,11 +148,13 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         chart: args.chart(),
     };
     let scenarios = &question.scenarios;
+    scenarios.iter().try_for_each(|(_, scenario)| set_aside::refuse_in_measurement(catalog, scenario))?;
     let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
     let command = repeat(&origins, args);
 
     let mut file = question.to_file().map_err(Failure::Bad)?;
     options::apply(args, &mut file);
+    file.has_one_reading = catalog.has_one_reading;
     let seed_of_run = scenarios[0].1.file.seeds_to_run().first;
     let usual_seeds = if args.timeline { SeedRange::only(seed_of_run) } else { USUAL_SEEDS };
     file.seeds = in_block(args.chosen_seeds().unwrap_or(usual_seeds), args.block)?;

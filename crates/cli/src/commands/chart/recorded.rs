@@ -2,6 +2,7 @@
 
 use crate::args::ChartArgs;
 use crate::commands::chart::input::Input;
+use crate::shared::campaign::TWO_READINGS;
 use crate::shared::campaign::{Part, Seen, Session, Stops, Work};
 use crate::shared::output::Failure;
 use crate::shared::progress::Progress;
@@ -29,6 +30,8 @@ pub(super) fn work<'w>(inputs: &'w [Input], args: &ChartArgs) -> Work<'w> {
     {
         work.options.extend(values.iter().map(|value| format!("{option} {value}")));
     }
+    let has_two_readings = inputs.iter().any(|input| input.experiment.has_two_readings);
+    work.options.extend(has_two_readings.then(|| TWO_READINGS.to_owned()));
     work
 }
 

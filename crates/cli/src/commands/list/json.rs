@@ -7,8 +7,7 @@ use crate::shared::output::Failure;
 use serde_json::{Value, json};
 use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_engine::faults::declared::KINDS;
-use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::checks::of_every_family;
 use splitbrain_experiment::{MetricInfo, general_metrics};
 use splitbrain_registry::Entry;
 use splitbrain_scenario::plans;
@@ -33,7 +32,7 @@ pub(crate) fn of(catalog: &Catalog, entries: &[Entry], what: Listed, names: Opti
             let own = by_family(entries, |entry| {
                 entry.family.checks().map(|check| invariant(check, Some(entry.family.name))).collect()
             });
-            let general = GENERIC.iter().chain(LIVENESS).map(|check| invariant(check, None));
+            let general = of_every_family().map(|check| invariant(check, None));
             own.as_array().into_iter().flatten().cloned().chain(general).collect()
         }
         Listed::Bugs => entries.iter().flat_map(bugs).collect(),

@@ -35,6 +35,7 @@ pub(super) fn clusters(catalog: &Catalog, args: &NinesArgs) -> Result<Vec<(Strin
             let ready = entry.load(changed.clone())?;
             ready.try_start(catalog.progress)?;
             entry.load(ready.declared().without_faults())?.warnings().into_iter().for_each(warn_once);
+            set_aside::refuse_in_measurement(catalog, &changed)?;
             say_what_is_replaced(&changed);
 
             clusters.push((name(scenario, &written, varied), load.cluster(entry, changed)?));
@@ -52,7 +53,6 @@ fn name(scenario: &Scenario, all: &[Scenario], varied: &[String]) -> String {
 }
 
 fn say_what_is_replaced(scenario @ Scenario { origin, file, .. }: &Scenario) {
-    set_aside::in_measurement(origin, scenario);
     let keys = [
         ("`faults`", scenario.has_faults()),
         ("`plan`", file.plan.is_some()),

@@ -1,16 +1,17 @@
 //! Enters the operations of the clients into the table of requests.
 
 use crate::clients::operations::ReplyId;
-use crate::clients::workload::{Clients, Open};
+use crate::clients::workload::{Clients, Open, OpenLoad};
 use crate::network::client_cuts::zone_of;
 use crate::observe::requests::{Needs, Outcome, Request, Requests};
+use crate::per_second::PerSecond;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::history::Stage;
 
 impl Clients {
-    /// Adds an operation that ends now, unless it belongs to the read-back.
+    /// Adds an operation that ends now, if it belongs to the workload.
     pub(super) fn enter(&mut self, open: &Open, stage: &Stage<ReplyId>, now: Nanos) {
-        if self.unread.is_some() {
+        if !self.are_measured() {
             return;
         }
         let outcome = match *stage {
@@ -45,12 +46,20 @@ impl Clients {
         Request { kind: open.name, needs, errors: open.errors, node, zone, ..Request::bare(open.begun, end, outcome) }
     }
 
+    /// Returns whether the workload's own limit has ended it, although an open load was due later, or a fault began.
+    pub fn has_ended_early(&self, last_fault: Option<Nanos>) -> bool {
+        let Some(used_up) = self.used_up.filter(|_| self.script.is_none() && !self.config.once) else { return false };
+        let is_due = |rate: PerSecond, load: &OpenLoad| rate.time_of(self.arrived + 1) < load.until;
+        let is_cut_short = self.config.rate.zip(self.open_load.as_ref()).is_some_and(|(rate, load)| is_due(rate, load));
+        is_cut_short || last_fault > Some(used_up)
+    }
+
     /// Takes the table of a run that ends at `now`, and whose faults last until `run_for`.
     pub fn take_requests(&mut self, now: Nanos, run_for: Nanos) -> Requests {
         let mut rows = std::mem::take(&mut self.rows);
         let mut end = self.open_load.as_ref().map_or(run_for, |load| load.until).min(now);
 
-        let waiting = self.clients.iter().filter(|_| self.unread.is_none()).filter_map(|client| client.open.as_ref());
+        let waiting = self.clients.iter().filter(|_| self.are_measured()).filter_map(|client| client.open.as_ref());
         for open in waiting {
             rows.push(self.row(open, Outcome::Waiting, now));
             // The run has stopped before the faults ended, so this request has not had its chance.

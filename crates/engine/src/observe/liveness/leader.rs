@@ -74,7 +74,7 @@ impl LivenessMonitor {
     pub(super) fn close_leader(&mut self, moment: Circumstances) {
         self.look_at_leader(false, moment);
         let lasted = self.period.as_ref().map_or(Nanos::ZERO, |period| moment.now.saturating_sub(period.since));
-        let could_fail = self.elects_within().is_some_and(|allowed| lasted > allowed);
-        self.checked[LEADER_ELECTED] += u64::from(could_fail);
+        let is_known = self.elects_within().is_some_and(|allowed| self.leads.is_some() || lasted > allowed);
+        self.checked[LEADER_ELECTED] += u64::from(is_known);
     }
 }

@@ -100,11 +100,17 @@ impl LivenessMonitor {
         }
     }
 
+    /// Returns whether enough operations have completed, and so quickly that they need none of the tolerances.
+    pub fn keeps_pace(&self) -> bool {
+        let average = self.bounds.and_then(|bounds| bounds.average);
+        self.done > OPERATIONS_FREE * self.clients && average.is_some_and(|average| self.waited <= average * self.done)
+    }
+
     fn look_at_throughput(&mut self, moment: Circumstances) {
         let (Some(LivenessBounds { average: Some(average), .. }), Some(period)) = (self.bounds, &self.period) else {
             return;
         };
-        let clients = self.served.len() as u64;
+        let clients = self.clients;
         let free = OPERATIONS_FREE * clients;
         let search = self.bounds.map_or(Nanos::ZERO, |bounds| bounds.search(period)) * clients;
         self.checked[THROUGHPUT] += u64::from(self.done > free);
@@ -123,7 +129,7 @@ impl LivenessMonitor {
     fn look_at_kind(&mut self, ended: Ended, serves: Nanos, moment: Circumstances) {
         let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return };
         let each = bounds.steady + bounds.search(period) + self.deadline;
-        self.checked[EVERY_KIND_SERVED] += u64::from(moment.now.saturating_sub(serves) > each);
+        self.checked[EVERY_KIND_SERVED] += u64::from(ended.done || moment.now.saturating_sub(serves) > each);
         let unserved = &mut self.unserved[ended.kind];
         if ended.done {
             *unserved = Unserved::default();
@@ -133,7 +139,7 @@ impl LivenessMonitor {
         unserved.waited += moment.now.saturating_sub(ended.begun.max(serves));
         let unserved = *unserved;
         // All clients wait in parallel, and each operation can start a new waiting time.
-        if unserved.waited > each * self.served.len() as u64 && self.found[EVERY_KIND_SERVED].is_none() {
+        if unserved.waited > each * self.clients && self.found[EVERY_KIND_SERVED].is_none() {
             let evidence = phrase!(
                 "clients gave up {} operations `{}` and completed none until {}, {}",
                 unserved.given_up,

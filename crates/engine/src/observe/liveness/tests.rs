@@ -264,12 +264,11 @@ fn a_check_counts_once_the_calm_has_lasted_longer_than_its_bound() {
         liveness.on_wait(wait(0, 0), at(now, None));
         liveness.on_ended(done(0, 1000), None, at(now, None));
     }
-    assert_eq!((liveness.counts(), liveness.longest()), (vec![], None));
+    // A success shows at any time that its kind is served.
+    assert_eq!((liveness.counts(), liveness.longest()), (vec![("every-kind-served", 3)], None));
     liveness.on_wait(wait(0, 1090), at(1141, None));
     liveness.on_ended(done(0, 1000), None, at(1190, None));
-    assert_eq!(liveness.counts(), [("progress", 1)]);
-    liveness.on_ended(done(0, 1000), None, at(1191, None));
-    assert_eq!(liveness.counts(), [("progress", 1), ("every-kind-served", 1)]);
+    assert_eq!(liveness.counts(), [("progress", 1), ("every-kind-served", 4)]);
     assert!(liveness.longest().is_some());
     liveness.begin(period(2000, &[true; 3]), at(2000, None));
     let led = Some((0, 2000));

@@ -28,6 +28,7 @@ pub(crate) struct Agenda<'s> {
     /// The occurrences that have ended before their time.
     cut_short: BTreeSet<usize>,
     first_applied: Option<Nanos>,
+    pub last_applied: Option<Nanos>,
     is_closed: bool,
 }
 
@@ -61,6 +62,7 @@ impl<'s> Agenda<'s> {
             queued: None,
             cut_short: BTreeSet::new(),
             first_applied: None,
+            last_applied: None,
             is_closed: false,
         }
     }
@@ -165,6 +167,7 @@ impl<'s> Agenda<'s> {
         assert!(self.plan[planned].at <= now, "a fault can be late, but never early");
         self.count_of(planned).applied += 1;
         self.first_applied.get_or_insert(now);
+        self.last_applied = Some(now);
     }
 
     /// Counts an occurrence as effective, unless it already is.

@@ -10,7 +10,7 @@ use crate::network::state::Traffic;
 use crate::observe::checks::outside_of_steps;
 use crate::observe::coverage::Coverage;
 use crate::observe::requests::Requests;
-use crate::observe::summary::{ClientCount, Ending, Summary};
+use crate::observe::summary::{ClientCount, Ending, NotJudged, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
 use crate::run::{TimedRun, World};
@@ -23,13 +23,15 @@ impl TimedRun<'_> {
     pub fn finish(mut self, ending: Ending) -> AnyOutcome {
         // A dropped node looks like one that is down.
         let outside = self.recovery.outside(&self.world, &self.faults);
+        let not_judged = if ending == Ending::Completed { self.not_judged() } else { NotJudged::default() };
         self.world.cluster.drop_nodes(&mut *self.world.nodes);
         let is_violated = matches!(ending, Ending::Violated(_));
         let ending = self.world.ending_so_far().filter(|_| !is_violated).unwrap_or(ending);
-        record_ending(&ending, self.world.cluster.recording.as_mut());
 
-        let idle_changes = take_draws(&mut self.world);
-        let summary = Summary { idle_changes, outside, ..self.summary(ending) };
+        let whole = Summary { outside, not_judged, ..self.summary(ending) };
+        let mut summary = self.close_overtime(whole);
+        record_ending(&summary.ending, self.world.cluster.recording.as_mut());
+        summary.idle_changes = take_draws(&mut self.world);
         let (before, workload_events) = self.workload_end.map(|end| (end.summary, end.events)).unzip();
         let mut summary = summary.split_at_read_back(before);
         let mut world = self.world;
@@ -58,6 +60,23 @@ impl TimedRun<'_> {
         let (idle_kinds, idle_kinds_of_faults) =
             (world.transport.streams.idle_kinds(), world.transport.network.idle_kinds());
         AnyOutcome { requests, replica_sets, marks, idle_kinds, idle_kinds_of_faults, ..outcome }
+    }
+
+    /// Collects what a complete run has not got to.
+    fn not_judged(&mut self) -> NotJudged {
+        let world = &mut self.world;
+        let all = vec![true; world.setup.nodes as usize];
+        let change = world.harness.administrator.and_then(|_| world.nodes.oracle().open_change(&all));
+        let is_congested = self.regular_time.is_some() && world.transport.was_congested;
+        NotJudged {
+            time_limits: world.transport.liveness.never_judged(&world.due_checks),
+            is_disturbed: self.is_disturbed_for_good || is_congested,
+            lacks_nodes: world.setup.workload.script.is_some()
+                && !world.nodes.oracle().suffice(&self.recovery.survivors()),
+            change_of_members: change.map(|change| change.what),
+            has_load_ended: world.clients.has_ended_early(world.agenda.last_applied),
+            lacks_true_time: world.cluster.clocks_differ && world.cluster.judge.family.reads_time,
+        }
     }
 
     /// Summarizes the run up to now.
@@ -118,6 +137,9 @@ fn take_draws(world: &mut World) -> Vec<Draw> {
         let mut made = made.into_iter();
         recording.draws = made.next().unwrap_or_default();
         recording.draws.extend(made.flatten().chain(recording.lines.iter().filter_map(choice)));
+        // Overtime may have made draws after the end of the trace.
+        let end = recording.lines.last().map_or(Nanos(u64::MAX), |line| line.time);
+        recording.draws.retain(|(time, _)| *time <= end);
         recording.draws.sort_by_key(|(time, _)| *time);
     }
     idle
@@ -268,6 +290,8 @@ impl Summary {
             idle_changes: Vec::new(),
             checked: Vec::new(),
             read_back: None,
+            overtime: None,
+            not_judged: NotJudged::default(),
         }
     }
 }

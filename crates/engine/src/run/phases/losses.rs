@@ -35,6 +35,11 @@ impl Losses {
         self.are_counted
     }
 
+    /// Returns whether the run has gone on after a violation.
+    pub fn have_violation(&self) -> bool {
+        self.first_violation.is_some()
+    }
+
     fn set_violation_aside(&mut self, world: &mut World, workload_end: Option<&WorkloadEnd>) {
         let judge = &mut world.cluster.judge;
         if let Some(violation) = judge.violation.take()

@@ -3,8 +3,9 @@
 mod finish;
 mod inspect;
 mod losses;
+mod overtime;
 mod read_back;
 mod recovery;
 mod settle;
 
-pub(super) use {losses::Losses, read_back::WorkloadEnd, recovery::Recovery, settle::Settled};
+pub(super) use {losses::Losses, overtime::RegularTime, read_back::WorkloadEnd, recovery::Recovery, settle::Settled};

@@ -6,7 +6,7 @@
 //! prevent plain Raft from ever electing a leader, as in the Cloudflare outage of 2 November 2020.) Nodes without
 //! faults always survive. A scenario can keep such a node connected: see `faults/lasting.rs`.
 //!
-//! If the scenario sets `run.liveness`, the clients continue to work for this long, and the time limits of
+//! If the scenario sets `run.after_faults`, the clients continue to work for this long, and the time limits of
 //! [`liveness`](crate::observe::liveness) apply to the survivors. This reveals any damage that makes the
 //! cluster slow.
 //!
@@ -67,7 +67,10 @@ impl TimedRun<'_> {
             self.settled = None;
             return ending;
         }
-        check_at_end(&mut self.world, &self.recovery.survivors())
+        match check_at_end(&mut self.world, &self.recovery.survivors()) {
+            Ending::Completed => self.run_overtime(),
+            ending => ending,
+        }
     }
 
     fn recover(&mut self) -> Ending {

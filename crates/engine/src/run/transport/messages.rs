@@ -37,6 +37,7 @@ impl TimedTransport {
         self.network.select(message);
         let (fate, sent) = self.network.send(now, from, to, size);
         let envelope = Envelope { from, to, number: fate.number, message: id };
+        self.note_queue_of_link(now, &fate);
 
         if self.network.is_changed() {
             fate.for_each_arrival(|at| self.note_late_arrival(at));

@@ -334,6 +334,7 @@ impl TimedTransport {
     #[inline(never)]
     fn send_packet_slow(&mut self, now: Nanos, from: End, to: End, packet: Packet) -> Option<Nanos> {
         let fate = self.fate_of_packet(now, from, to, &packet)?;
+        self.note_queue_of_link(now, &fate);
         let arrival = self.queue_packet(fate.arrives.ok()?, packet);
         for at in fate.copy_arrives.into_iter().chain(fate.replayed) {
             self.queue.push(at, Event::Packet { index: self.streams.keep(packet) });

@@ -18,6 +18,7 @@ impl TimedTransport {
         let slow = self.active_faults.slow_sync(node);
         let disk = &mut self.disks[node.index()];
         let mut takes = match (slow, &self.measured_sync) {
+            _ if self.ignoring_slow_disks.contains(&node) => Nanos::ZERO,
             (Some((_, slow)), _) => disk.within(slow),
             (None, Some(measured)) => measured.draw(disk.next_word()),
             (None, None) => disk.within(self.sync),

@@ -15,7 +15,8 @@ pub(super) const SIGNS: &[(&str, &[&str])] = &[
 ];
 
 pub(super) fn features() -> Vec<Feature> {
-    let replication = |name, value| Feature::config(name, json!({ "replication": value })).one_of("replication");
+    let replication =
+        |name, value| Feature::config(name, json!({ "replication": value })).one_of("replication").losing_writes();
     vec![
         rare_heartbeats(),
         Feature::config("one-view-server", json!({ "view_servers": 1 })),

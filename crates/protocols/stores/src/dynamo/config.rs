@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, PlantedBug, Protocol, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, Harness, Nanos, Need, Node, NodeId, PlantedBug, Protocol, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
@@ -141,15 +141,17 @@ impl Protocol for Dynamo {
                 "n2",
                 json!({ "nodes": 5, "config": { "reads": 2, "writes": 2, "membership": null, "grace": null } }),
             ),
-            Feature::config("last-write-wins", json!({ "versioning": "last-write-wins" })).one_of("versioning"),
+            Feature::config("last-write-wins", json!({ "versioning": "last-write-wins" }))
+                .one_of("versioning")
+                .losing_writes(),
             Feature::config("paxos", json!({ "versioning": "paxos", "membership": null })).one_of("versioning"),
-            Feature::of("short-grace", short_grace).one_of("versioning"),
+            Feature::of("short-grace", short_grace).one_of("versioning").losing_writes(),
             Feature::config("strict", json!({ "sloppy": false })),
             Feature::config("no-read-repair", json!({ "read_repair": false })),
             Feature::config("read-one", json!({ "reads": 1, "writes": 3 })),
             Feature::config("write-one", json!({ "reads": 3, "writes": 1 })),
             Feature::config("proxy", json!({ "proxies": 1 })),
-            Feature::config("grace", timestamps("4s")).only_under(SHORT_OUTAGES),
+            Feature::config("grace", timestamps("4s")).only_under(SHORT_OUTAGES).losing_writes(),
             Feature::config("membership", json!({ "membership": { "spares": 1 } })),
         ]
     }
@@ -222,6 +224,15 @@ impl Protocol for Dynamo {
             }
         }
         checks
+    }
+
+    fn harness(config: &Config, _: u32) -> Harness {
+        let mut harness = Harness::default();
+        if config.versioning != Versioning::Paxos {
+            harness.abilities.unsupported = vec!["cas"];
+            harness.abilities.how_to_support = Some("expected `config.versioning: paxos`");
+        }
+        harness
     }
 
     fn config_schema() -> Option<serde_json::Value> {

@@ -88,11 +88,12 @@ fn figure((name, files): &(&str, Files)) -> String {
 fn table_of_limits(profile: &Profile) -> String {
     let mut table = LIMITS.to_owned();
     for (subject, each) in profile.subjects.iter().enumerate() {
-        for stress in Stress::ALL {
+        let stresses = profile.stresses(subject);
+        for &stress in &stresses {
             table += "<tr>";
             if stress == Stress::ALL[0] {
                 let (name, nodes) = (escaped(&each.name), count(each.scenario.file.nodes.into(), "node"));
-                table += &format!("<th rowspan=\"{}\">{name}<br><small>{nodes}</small>", Stress::ALL.len());
+                table += &format!("<th rowspan=\"{}\">{name}<br><small>{nodes}</small>", stresses.len());
             }
             table += &format!("<td><a href=\"#{}\">{}</a>", stress.name(), stress.title());
             table.extend(limits(profile, subject, stress).iter().map(cell));

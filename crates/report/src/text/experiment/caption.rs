@@ -349,7 +349,7 @@ pub fn transport(have_tcp: &[(&str, bool)]) -> String {
 
     // A series or a point that varies the transport has it in its name.
     let both = "loss hits packets under TCP, and otherwise whole messages";
-    if !with.is_disjoint(&without) || with.iter().all(|name| name.contains("tcp")) {
+    if !with.is_disjoint(&without) || with.iter().all(|name| name.to_lowercase().contains("tcp")) {
         return both.to_owned();
     }
     format!("TCP only for {}; {both}", Vec::from_iter(with).join(" and "))

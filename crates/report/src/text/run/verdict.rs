@@ -13,17 +13,17 @@ use splitbrain_core::spec::pattern::times;
 use splitbrain_core::text::sheet::{Sheet, capitalised, sentence};
 use splitbrain_engine::observe::requests::{Outcome, Request, Requests};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::{Expect, Finished, Verdict, VerdictKind};
+use splitbrain_scenario::{Finished, Verdict, VerdictKind};
 
 /// Begins a report with the verdict, its sentence and its further reasons.
-pub(super) fn verdict(finished: &Finished, expect: &Expect, account: &Account, is_verbose: bool) -> Sheet {
+pub(super) fn verdict(finished: &Finished, account: &Account, is_verbose: bool) -> Sheet {
     let Finished { verdict, summary, observations, .. } = finished;
     let outages = Outages::of(&observations.requests, summary);
     let expected = verdict.reasons.first().and_then(|reason| expected_failure(verdict, reason));
     let word = expected.clone().unwrap_or_else(|| verdict.kind.to_string());
 
     if verdict.kind == VerdictKind::Pass && summary.ending == Ending::Completed {
-        let is_whole = expect.except.is_empty() && summary.not_guaranteed.is_empty() && !account.is_progress_unchecked;
+        let is_whole = verdict.record.waivers().is_empty();
         let held = if is_whole { "Every guarantee held" } else { "Every guarantee that was checked held" };
         let answer = match &caveats(finished, &outages, account)[..] {
             [] if summary.clients.begun == 0 => held.to_owned(),

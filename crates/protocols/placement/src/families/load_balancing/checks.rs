@@ -107,7 +107,8 @@ pub(super) const INVARIANTS: &[Invariant] = &[
     ),
     invariant(
         "queue-order",
-        "a backend serves and answers its attempts once and in order, and rejects exactly those that find it full",
+        "between two crashes, a backend serves and answers its attempts once and in order, and rejects exactly those \
+         that find it full",
         "Kleinrock 1975",
     ),
     invariant(

@@ -24,7 +24,7 @@ impl Generator<VersionedStore> for Clients {
         self.rules = Rules::of(Some(config));
     }
 
-    /// Without transactions, `cas` becomes `put`.
+    /// Without transactions, the `cas` of the demanding workload becomes `put`. A scenario that asks for it is invalid.
     fn draw(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> Op {
         let name = VersionedStore::OPERATIONS[kind];
         let op = self.load.next(if name == "cas" && !self.rules.has_transactions() { "put" } else { name }, draws);
