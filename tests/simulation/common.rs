@@ -1,5 +1,6 @@
 //! Loads the scenario files for several tests.
 
+use serde_json::{Value, json};
 use splitbrain::registry::{Entry, find};
 use splitbrain::scenario::Scenario;
 use splitbrain_scenario::Prepared;
@@ -23,6 +24,14 @@ pub fn scenario_files() -> Vec<PathBuf> {
     collect(&Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios"), &mut files);
     files.sort();
     files
+}
+
+/// Returns the scenario that the name of a protocol stands for on the command line.
+pub fn usual_scenario(entry: &Entry, nodes: u32) -> Value {
+    let plain = json!({ "about": "Default settings", "protocol": entry.name });
+    let mut scenario = entry.usual_scenario.as_deref().cloned().unwrap_or(plain);
+    scenario["nodes"] = json!(nodes);
+    scenario
 }
 
 /// Loads a scenario and prepares it to run.

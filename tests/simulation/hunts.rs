@@ -1,12 +1,14 @@
 //! The default hunt of each protocol raises no alarm, and tests every check and every feature.
 
+use crate::common::usual_scenario;
 use serde_json::json;
 use splitbrain::registry::{Entry, built_in};
 use splitbrain::scenario::{Scenario, SeedRange};
 use splitbrain_search::hunt::{Candidate, Method, hunt};
 
 fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {
-    let text = json!({ "about": "Default settings", "protocol": entry.name, "nodes": nodes, "plan": plan });
+    let mut text = usual_scenario(entry, nodes);
+    text["plan"] = json!(plan);
     Scenario::parse(&text.to_string(), entry.name, &[]).unwrap()
 }
 

@@ -1,5 +1,6 @@
 //! Tests the variants of a scenario: what they keep, and that correct protocols survive them under every plan.
 
+use crate::common::usual_scenario;
 use splitbrain::node::Nanos;
 use splitbrain::registry::{Entry, built_in};
 use splitbrain::scenario::Scenario;
@@ -86,7 +87,7 @@ fn correct_protocols_survive_every_plan() {
     for entry in built_in() {
         let candidate = |plan: &str| {
             let overrides = ["faults=[]".to_owned(), format!("plan={plan}")];
-            let text = format!(r#"{{ "about": "x", "protocol": "{}", "nodes": {} }}"#, entry.name, entry.sizes[0]);
+            let text = usual_scenario(&entry, entry.sizes[0]).to_string();
             let swarm = entry.swarm(Scenario::parse(&text, entry.name, &overrides).unwrap()).ok()?;
             Some(Candidate { plan: plan.to_owned(), swarm })
         };
