@@ -213,8 +213,9 @@ impl Scenario {
     }
 
     /// Marks a scenario that a search has made, and has read from its own text. The user has not chosen its keys.
+    /// A stamp says so already, and the schedule of another version must stay recognisable as that.
     pub fn into_variant(self) -> Self {
-        Scenario { is_variant: true, ..self }
+        Scenario { is_variant: !self.file.is_generated(), ..self }
     }
 
     /// Returns whether no error has been found so far.
