@@ -81,6 +81,8 @@ pub struct Abilities {
     pub unsupported: Vec<&'static str>,
     /// The setting that they need, unless that is another driver.
     pub how_to_support: Option<&'static str>,
+    /// The setting that chooses every operation, so that a mix cannot.
+    pub operations_chosen_by: Option<&'static str>,
     /// The only nodes that clients ask. Empty if they ask all.
     pub entry_nodes: Vec<NodeId>,
     /// Whether operations are whole programs, which need long pauses between them.

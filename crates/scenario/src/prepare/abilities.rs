@@ -162,9 +162,16 @@ fn unsupported(name: &str, harness: &Harness) -> String {
 pub(crate) fn replaced_operation(scenario: &Scenario, harness: &Harness) -> Option<Problem> {
     // A swarm draws its mix from all operations, and the plain workload is not the user's either.
     let is_of_search = scenario.drawn.is_some() || scenario.is_variant || scenario.file.is_generated();
-    let is_written = !is_of_search && !scenario.has_plain_workload();
-    let is_in_mix = |name: &&&str| scenario.file.workload.mix.get(**name).is_some_and(|weight| *weight > 0);
-    let name = harness.abilities.unsupported.iter().find(is_in_mix).filter(|_| is_written)?;
+    let mix = &scenario.file.workload.mix;
+    if is_of_search || scenario.has_plain_workload() || mix.is_empty() {
+        return None;
+    }
+    if let Some(setting) = harness.abilities.operations_chosen_by {
+        return Some(Problem::at("workload.mix", format!("`{setting}` chooses the operations: remove the mix")));
+    }
+
+    let is_in_mix = |name: &&&str| mix.get(**name).is_some_and(|weight| *weight > 0);
+    let name = harness.abilities.unsupported.iter().find(is_in_mix)?;
     Some(Problem::at(format!("workload.mix.{name}"), unsupported(name, harness)))
 }
 

@@ -69,7 +69,7 @@ const GUARANTEES: [(Guarantee, &str); 4] = [
 pub struct Config {
     /// The consistency model.
     pub model: Model,
-    /// What the clients do. Locks ignore `workload.keys` and `workload.mix`.
+    /// What the clients do. Locks have their own keys, and take no `workload.mix`.
     pub program: Program,
     /// The guarantees of the model `session`.
     pub guarantees: Vec<Guarantee>,
@@ -246,7 +246,11 @@ impl Protocol for ModelStore {
     }
 
     fn harness(config: &Config, nodes: u32) -> Harness {
-        if config.has_log() { CpStore::harness(&config.log, nodes) } else { Harness::default() }
+        let mut harness = if config.has_log() { CpStore::harness(&config.log, nodes) } else { Harness::default() };
+        if config.program != Program::Random {
+            harness.abilities.operations_chosen_by = Some("config.program");
+        }
+        harness
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
