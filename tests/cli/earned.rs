@@ -143,7 +143,15 @@ fn what_a_command_cannot_honour_is_no_pass() {
     expect(&limit, "hunt s.yaml --seeds 0..2 --set expect.unavailable-at-most=null", 0, "no failure");
 
     expect("protocol: dynamo\nnodes: 5\nworkload: { mix: { cas: 1, get: 1 } }", "run s.yaml", 2, "versioning: paxos");
+    let lock = "protocol: model-store\nnodes: 3\nconfig: { program: peterson }\nworkload: { mix: { read: 1 } }";
+    expect(lock, "run s.yaml", 2, "`config.program` chooses the operations");
     expect(RAFT, "explore s.yaml --set nodes=2 --bug append-not-synced", 5, "use `hunt`");
+}
+
+#[test]
+fn a_hunt_refuses_the_limit_in_the_configuration_of_a_program() {
+    let program = "protocol: maelstrom\nnodes: 1\nconfig: { workload: echo, bin: /bin/true, availability: 99% }";
+    expect(program, "hunt s.yaml", 2, "--set config.availability=null");
 }
 
 #[test]

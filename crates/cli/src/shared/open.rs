@@ -68,7 +68,8 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         if swarm.is_some() {
             scenario.drawn = Some(Vec::new());
             let kept = scenario.file.expect.of_swarm(&scenario.overrides);
-            set_aside::refuse(catalog, &scenario, &kept, "drawn seeds have other conditions")?;
+            set_aside::refuse(catalog, &scenario, &kept, set_aside::DRAWN)?;
+            set_aside::refuse_availability(&ready)?;
             scenario.file.expect = kept;
         }
         Ok(Opened { entry, scenario, ready, swarm })

@@ -2,10 +2,13 @@
 
 use crate::shared::catalog::Catalog;
 use crate::shared::output::warn_once;
-use splitbrain_scenario::{Expect, Problem, Scenario, ScenarioError};
+use splitbrain_scenario::{Expect, Prepared, Problem, Scenario, ScenarioError};
 
 /// The reason of `chart`, `profile` and `nines`.
 pub(crate) const MEASURED: &str = "the runs are measured under other conditions";
+
+/// The reason of `hunt` and `--swarm`.
+pub(crate) const DRAWN: &str = "drawn seeds have other conditions";
 
 /// Refuses a limit that the user has written, unless the command keeps it. Names the other expectations that it lacks.
 pub(crate) fn refuse(catalog: &Catalog, scenario: &Scenario, kept: &Expect, reason: &str) -> Result<(), ScenarioError> {
@@ -16,9 +19,7 @@ pub(crate) fn refuse(catalog: &Catalog, scenario: &Scenario, kept: &Expect, reas
     let lost = scenario.file.expect.limits_beyond(kept).into_iter().filter(|key| !is_given || is_set(key));
     let problem = |key: String| {
         let nothing = if key == "at-most" { "[]" } else { "null" };
-        let advice =
-            format!("judge it with `run` or a plain `sweep`, and leave it out here: `--set expect.{key}={nothing}`");
-        Problem::at(format!("expect.{key}"), format!("this limit cannot be judged, because {reason}: {advice}"))
+        not_judged(&format!("expect.{key}"), nothing, reason)
     };
     let problems = Vec::from_iter(lost.map(problem));
     if !problems.is_empty() {
@@ -28,7 +29,21 @@ pub(crate) fn refuse(catalog: &Catalog, scenario: &Scenario, kept: &Expect, reas
     Ok(())
 }
 
-/// Does so for a command that measures.
+/// Refuses the limit that a program has in its configuration, because no drawn seed is held to it.
+pub(crate) fn refuse_availability(ready: &Prepared) -> Result<(), ScenarioError> {
+    if ready.harness().availability.is_none() {
+        return Ok(());
+    }
+    Err(ready.scenario().error(vec![not_judged("config.availability", "null", DRAWN)]))
+}
+
+/// Describes a limit that a command cannot judge. The value `nothing` removes it.
+fn not_judged(key: &str, nothing: &str, reason: &str) -> Problem {
+    let advice = format!("judge it with `run` or a plain `sweep`, and leave it out here: `--set {key}={nothing}`");
+    Problem::at(key, format!("this limit cannot be judged, because {reason}: {advice}"))
+}
+
+/// Refuses the limits that a measurement cannot judge.
 pub(crate) fn refuse_in_measurement(catalog: &Catalog, scenario: &Scenario) -> Result<(), ScenarioError> {
     refuse(catalog, scenario, &scenario.file.expect.of_measurements(), MEASURED)
 }
