@@ -100,8 +100,8 @@ const COUNTS: &str = "node.votes.push(cx.from)";
 const LEADS: &str = "node.role = \"leader\"";
 const NO_EFFECT: &str = "s.js:16: the handler `Vote` never changes the state or uses `cx`";
 
-/// The slips that a rare run could clear, for all that a single one knows.
-const ONLY_SUSPECTS: [&str; 2] = ["handler", "guard"];
+/// The slip that only a hunt or a search can tell from a rare event.
+const ONLY_SUSPECTS: [&str; 1] = ["handler"];
 
 #[test]
 fn a_single_run_proves_a_slip() {
@@ -111,24 +111,42 @@ fn a_single_run_proves_a_slip() {
 }
 
 #[test]
-fn a_sweep_probes_its_suspects() {
+fn a_run_and_a_sweep_probe_their_suspects() {
     let (name, slip, message) = SLIPS.iter().find(|(name, ..)| *name == "guard").unwrap();
-    expect_in(&changed(name, slip), "sweep s.js --seeds 0..2", 5, message);
+    for command in ["run s.js", "sweep s.js --seeds 0..2"] {
+        expect_in(&changed(name, slip), command, 5, message);
+    }
+}
+
+/// Only some seeds reach the misspelt field, and an earlier one must not change the verdict of a later one.
+#[test]
+fn a_slip_counts_only_in_the_seeds_that_have_it() {
+    let rarely = ["node.term = 1;", "node.term = cx.choose(4) === 0 ? node.tern ?? 1 : 1;"];
+    let folder = changed("some-seeds", &[REPAIR, rarely]);
+    let code = |seed: u64| {
+        let run = program().current_dir(&folder).args(["run", "s.js", "--seed", &seed.to_string()]).output();
+        run.unwrap().status.code()
+    };
+    let passed = (0..12).filter(|seed| code(*seed) == Some(0)).count();
+    assert!(0 < passed && passed < 12, "{passed}");
+
+    let sweep = program().current_dir(&folder).args(["sweep", "s.js", "--seeds", "0..12", "--json", "-j1"]).output();
+    assert_eq!(crate::Ran::from(sweep.unwrap()).json()["sweep"]["vacuous"], 12 - passed);
 }
 
 #[test]
 #[ignore = "core: `.ci/run core` runs it"]
 fn no_measurement_passes_with_a_slip() {
     let serves = ["  always", "  requests: { ask: (node, request, cx) => cx.reply(request) }, always"];
-    let (_, slip, message) = SLIPS[1];
-    let folder = changed("measured", &[slip[0], serves]);
-    for command in [
+    let commands = [
         "trace s.js",
         "chart s.js --vary loss=0,0.1 --measure availability --seeds 0..1 --scale 1",
         "profile s.js --seeds 0..1 --scale 1",
         "nines s.js --mtbf 30d --mttr 1h",
-    ] {
-        expect_in(&folder, command, 5, message);
+    ];
+    for (name, slip, message) in SLIPS.iter().filter(|(name, ..)| ["dot", "guard"].contains(name)) {
+        let folder = changed(&format!("measured-{name}"), &[slip[0], serves]);
+        commands.iter().for_each(|command| _ = expect_in(&folder, command, 5, message));
     }
 }
 

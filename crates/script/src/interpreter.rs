@@ -21,7 +21,7 @@ use splitbrain_core::node::NodeId;
 use splitbrain_simple::{Nodes, Reading};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 const PRELUDE: &str = concat!(
     "(function (native, words, compared) {",
@@ -252,7 +252,7 @@ impl Interpreter {
             let result = work(shared);
             let news = &mut shared.record.borrow_mut().news;
             if !news.is_empty() {
-                program.usage.lock().unwrap_or_else(PoisonError::into_inner).extend(news.drain(..));
+                program.note_uses(news);
             }
             result
         })

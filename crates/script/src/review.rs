@@ -1,13 +1,14 @@
 //! Judges what a search has used of a script. JavaScript forgives a misspelt name, and a pass must not.
 //!
 //! A field that no read has found and a handler without an effect are only suspects: the runs may have been short, or
-//! may have left out the fault that they need. A single run counts only what `proofs.rs` can prove. A search leaves the
+//! may have left out the fault that they need. A single run counts only what `proofs.rs` can prove. Commands leave the
 //! rest to `probe.rs`. Either way, a slip makes the verdict vacuous.
 
 use crate::script::{Function, Program, Property, Script};
 use splitbrain_core::design::{Review, Site, Usage, Use, Watcher};
 use splitbrain_core::node::NodeId;
 use splitbrain_core::text::names::nearest;
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
@@ -54,6 +55,11 @@ const FIXED: [(&str, &[&str]); 12] = [
     ),
 ];
 
+thread_local! {
+    /// What the run on this thread has used. Its verdict must not depend on the runs of other threads.
+    static USAGE_OF_RUN: RefCell<Usage> = const { RefCell::new(Usage::new()) };
+}
+
 /// A read that has never found its field in an owner.
 pub(crate) struct Miss<'u> {
     pub owner: &'u str,
@@ -69,6 +75,14 @@ enum Counted {
     Proven,
     /// All that a probe has left.
     All,
+}
+
+impl Program {
+    /// Takes what a call has used for the first time in its run.
+    pub fn note_uses(&self, news: &mut Vec<Use>) {
+        USAGE_OF_RUN.with_borrow_mut(|usage| usage.extend(news.iter().cloned()));
+        self.usage.lock().unwrap_or_else(PoisonError::into_inner).extend(news.drain(..));
+    }
 }
 
 impl Watcher for Program {
@@ -109,12 +123,16 @@ impl Watcher for Program {
         self.script.slips(usage, &all, nodes, counted).slips
     }
 
+    fn begin_run(&self) {
+        USAGE_OF_RUN.take();
+    }
+
     fn proven_slips(&self, nodes: u32) -> Vec<String> {
         // A probe only collects what its runs use.
         if self.watched.is_some() {
             return Vec::new();
         }
-        let usage = self.usage();
+        let usage = USAGE_OF_RUN.take();
         self.script.slips(&usage, &usage, nodes, Counted::Proven).slips
     }
 }

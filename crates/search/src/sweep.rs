@@ -120,6 +120,9 @@ pub struct SweepReport {
     pub verdict: VerdictKind,
     /// The reasons for the verdict, unless it is a pass.
     pub reasons: Vec<String>,
+    /// What the verdict comes from.
+    #[serde(skip)]
+    record: splitbrain_scenario::Record,
     /// A line for each reason for which some checks have not counted.
     pub waived: Vec<String>,
     /// The assertions that must be true in some run.

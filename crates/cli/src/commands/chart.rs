@@ -6,6 +6,7 @@ use crate::shared::catalog::Catalog;
 use crate::shared::chart_files::write_run;
 use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
+use crate::shared::scripts::review_measurement;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::threads;
 use crate::shared::write::{Destination, write_files};
@@ -139,7 +140,9 @@ fn draw_all(
     if let Some(page) = &outputs.page {
         write_page(&gallery, page, args.json)?;
     }
-    Ok(verdicts.into_iter().max_by_key(|kind| kind.badness()).map_or(0, VerdictKind::exit_code))
+    let worst = verdicts.into_iter().max_by_key(|kind| kind.badness()).unwrap_or(VerdictKind::Pass);
+    let first_points = inputs.iter().flat_map(|input| &input.experiment.points).filter(|point| point.x == 0);
+    Ok(review_measurement(worst, first_points.map(|point| &*point.ready)).exit_code())
 }
 
 /// Writes the scenario of the run that has stopped a chart, and prints the command that repeats it.

@@ -8,10 +8,12 @@ use crate::shared::catalog::Catalog;
 use crate::shared::chart_files::{ChartFiles, write_run};
 use crate::shared::output::{Failure, print, print_json, say};
 use crate::shared::progress::Progress;
+use crate::shared::scripts::review_measurement;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::workers::workers;
 use crate::shared::write::{Format, Kind, claim};
 use splitbrain_nines::{Cluster, Interval, Method, Nines, Options, Stop, measure};
+use splitbrain_registry::find;
 use splitbrain_report::chart::{Style, of_layouts};
 use splitbrain_report::text::nines::{Layout, downtime, file_name, json, text};
 use splitbrain_report::text::table::count;
@@ -57,7 +59,11 @@ pub(crate) fn run(catalog: &Catalog, args: &NinesArgs, quiet: bool) -> Result<u8
     report(&layouts, &written, args)?;
 
     let is_sound = |Layout { nines, .. }: &Layout| nines.is_precise && nines.rows.iter().all(|row| row.is_steady);
-    Ok(if layouts.iter().all(is_sound) { VerdictKind::Pass } else { VerdictKind::Undecided }.exit_code())
+    let verdict = if layouts.iter().all(is_sound) { VerdictKind::Pass } else { VerdictKind::Undecided };
+    let load =
+        |Layout { cluster, .. }: &Layout| find(catalog.entries, &cluster.scenario)?.load(cluster.scenario.clone());
+    let measured = layouts.iter().map(load).collect::<Result<Vec<_>, _>>()?;
+    Ok(review_measurement(verdict, measured.iter().map(Box::as_ref)).exit_code())
 }
 
 /// Returns a folder for the incidents of each layout.

@@ -5,6 +5,7 @@ use crate::shared::catalog::Catalog;
 use crate::shared::open::named_scenarios;
 use crate::shared::output::{Failure, print, print_data, say};
 use crate::shared::progress::Progress;
+use crate::shared::scripts::review_measurement;
 use crate::shared::set_aside;
 use crate::shared::signals::{EXIT_CODE, listen};
 use crate::shared::write::{Destination, Format, Kind, claim, write_files};
@@ -21,9 +22,12 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     let mut overrides = args.settings.overrides();
     let deadline = args.load.take_deadline(&mut overrides);
     let scenarios = named_scenarios(catalog, &args.scenarios, &overrides)?;
+    let mut as_written = Vec::new();
     for (_, scenario) in &scenarios {
-        find(catalog.entries, scenario)?.load(scenario.clone())?.try_start(catalog.progress)?;
+        let ready = find(catalog.entries, scenario)?.load(scenario.clone())?;
+        ready.try_start(catalog.progress)?;
         set_aside::refuse_in_measurement(catalog, scenario)?;
+        as_written.push(ready);
     }
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario, is_twin: false }).collect();
     let rate = args.load.rate.map(|rate| rate.to_string().parse()).transpose();
@@ -68,7 +72,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     if let Some(slip) = slip(&profile) {
         say(&format!("vacuous: {slip}"));
     }
-    Ok(verdict(&profile).exit_code())
+    Ok(review_measurement(verdict(&profile), as_written.iter().map(Box::as_ref)).exit_code())
 }
 
 fn slip(profile: &Profile) -> Option<&str> {

@@ -64,6 +64,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         |seed| say(&format!("interrupted: none of the seeds {}..{seed} showed what is looked for", seeds.first));
     let Ok((seed, mut finished)) = found.map_err(interrupted) else { return Ok(EXIT_CODE) };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
+    crate::shared::scripts::review_run(&ready, seed, &mut finished);
     let is_whole = !interrupt::is_set();
     let verdict = keep_verdict(&scenario, seed, &finished, args.json);
     warn_of_other_run(&scenario, seed, || is_whole.then(|| finished.summary.digest.clone()));

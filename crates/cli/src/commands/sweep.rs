@@ -100,7 +100,9 @@ fn report_all(
         if session.lacks_seeds() {
             return session.report_missing(None);
         }
-        crate::shared::scripts::review_sweep(&swept.opened.ready, swept.seeds(args).first, &mut report);
+        if report.verdict == VerdictKind::Pass {
+            report.note_slips(crate::shared::scripts::probed_slips(&swept.opened.ready, swept.seeds(args).first));
+        }
         if let Some(junit) = junit {
             junit.add(swept, &report);
         }

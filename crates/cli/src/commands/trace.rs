@@ -45,7 +45,8 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         return capture(&ready, seed, (args, out), listening);
     }
     let places = args.why && ready.kind().has_places;
-    let finished = ready.run(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
+    let mut finished = ready.run(seed, RunOptions { words: args.why, places, ..RunOptions::recording(true) });
+    crate::shared::scripts::review_run(&ready, seed, &mut finished);
     drop(listening);
     if let Some(with) = &args.diff {
         let opened = Opened { entry, scenario, ready, swarm: None };

@@ -32,10 +32,11 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let scenario = &first.scenario;
     let destination = given.map_or_else(|| claim(usual_path(scenario, seed), Format::Page), Ok)?;
     doing(command("view", scenario, seed));
-    let (finished, writer) = match args.diff {
+    let (mut finished, writer) = match args.diff {
         Some(_) => (first.ready.run(seed, RunOptions::recording(true)), RunWriter::default()),
         None => run_and_pack(&first.ready, seed),
     };
+    crate::shared::scripts::review_run(&first.ready, seed, &mut finished);
     let recording = finished.recording.as_ref().expect("the run was recorded");
     let (run, failure) = for_page(&first, seed, &finished, writer)?;
     let mut shown = vec![run];

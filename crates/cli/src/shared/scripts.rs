@@ -1,13 +1,12 @@
 //! Reports the slips in a script, and compares the one that a stored run carries with the file that it came from.
 
 use crate::shared::link::is_link;
-use crate::shared::output::warn_once;
+use crate::shared::output::{say, warn_once};
 use serde_json::{Value, json};
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::text::run::{program, quoted_path};
 use splitbrain_scenario::design::{SCRIPT, ScriptFile};
 use splitbrain_scenario::{Finished, Prepared, RunOptions, Scenario, VerdictKind, json_of};
-use splitbrain_search::sweep::SweepReport;
 use std::path::Path;
 
 /// Returns the script as it is now: at its recorded path, or else next to the stored run.
@@ -38,24 +37,36 @@ pub(crate) fn warn_of_slips(finished: &Finished) {
     slips.filter(|slip| !finished.verdict.reasons.contains(slip)).cloned().for_each(warn_once);
 }
 
-/// Makes a sweep vacuous if its script has a slip, as a hunt would be. If the scenario has not run itself, because its
-/// seeds were drawn or recorded, it runs from `seed`.
-pub(crate) fn review_sweep(ready: &Prepared, seed: u64, report: &mut SweepReport) {
-    let harness = ready.harness();
-    let Some(watcher) = harness.watcher().filter(|_| !interrupt::is_set()) else { return };
+/// Returns the slips of a script that a probe cannot clear. A command asks for them before it reports a pass. If the
+/// scenario has not run itself, because its seeds were drawn or recorded, it runs from `seed`.
+pub(crate) fn probed_slips(ready: &Prepared, seed: u64) -> Vec<String> {
+    let (harness, file) = (ready.harness(), &ready.scenario().file);
     // A slip can hide a failure, but takes nothing from one that has happened.
-    let expect = &ready.scenario().file.expect;
-    if report.verdict != VerdictKind::Pass || expect.violates.is_some() || expect.stalls.is_some() {
-        return;
-    }
+    let Some(watcher) = harness.watcher().filter(|_| !interrupt::is_set() && !file.expect.expects_failure()) else {
+        return Vec::new();
+    };
     if watcher.usage().is_empty() {
         ready.run(seed, RunOptions::default());
     }
+    watcher.slips(&watcher.usage(), file.nodes)
+}
 
-    let slips = watcher.slips(&watcher.usage(), ready.scenario().file.nodes);
-    if !slips.is_empty() {
-        (report.verdict, report.reasons) = (VerdictKind::Vacuous, slips);
+/// Makes a run that has passed vacuous if its script has a slip.
+pub(crate) fn review_run(ready: &Prepared, seed: u64, finished: &mut Finished) {
+    if finished.verdict.kind == VerdictKind::Pass {
+        finished.verdict.note_slips(&finished.summary.ending, &probed_slips(ready, seed));
     }
+}
+
+/// Does the same for a measurement, and returns its verdict.
+pub(crate) fn review_measurement<'p>(
+    verdict: VerdictKind,
+    measured: impl IntoIterator<Item = &'p Prepared>,
+) -> VerdictKind {
+    let mut unrefuted = measured.into_iter().filter(|_| verdict == VerdictKind::Pass);
+    let Some(slip) = unrefuted.find_map(|ready| probed_slips(ready, 0).into_iter().next()) else { return verdict };
+    say(&format!("vacuous: {slip}"));
+    VerdictKind::Vacuous
 }
 
 /// A stored run that `replay` has brought up to date.

@@ -60,7 +60,9 @@ pub trait Watcher: Send + Sync + RefUnwindSafe {
     fn review(&self, usage: &Usage, nodes: u32) -> Review;
     /// Returns only the [`Review::slips`], because a few runs need not reach every handler.
     fn slips(&self, usage: &Usage, nodes: u32) -> Vec<String>;
-    /// Returns the slips that the runs so far prove. That takes no further run.
+    /// Notes that a run begins on this thread.
+    fn begin_run(&self);
+    /// Returns the slips that this run proves, whatever other runs have used. That takes no further run.
     fn proven_slips(&self, nodes: u32) -> Vec<String>;
 }
 

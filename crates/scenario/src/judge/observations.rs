@@ -127,7 +127,7 @@ pub struct Observations {
     pub inputs: Inputs,
     /// The packets of servers, in the order of their times.
     pub packets: Vec<Captured>,
-    /// The slips of a script that its runs have proven so far. With any, the run shows nothing.
+    /// The slips of a script that the run proves. With any, it shows nothing.
     pub slips: Vec<String>,
 }
 

@@ -130,6 +130,11 @@ impl Record {
         self.decisive().map_or(VerdictKind::Pass, |worst| worst.judgement.verdict())
     }
 
+    /// Returns the reasons of all obligations.
+    pub fn reasons(&self) -> Vec<String> {
+        self.0.iter().flat_map(|obligation| obligation.reasons.iter().cloned()).collect()
+    }
+
     /// Returns the first of the obligations with the worst result.
     fn decisive(&self) -> Option<&Obligation> {
         self.0.iter().rev().max_by_key(|obligation| obligation.judgement.verdict().badness())

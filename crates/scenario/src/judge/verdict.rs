@@ -97,6 +97,13 @@ impl Verdict {
         record.verdict()
     }
 
+    /// Adds the slips of a script. A slip can hide a violation, but takes nothing from one that has happened.
+    pub fn note_slips(&mut self, ending: &Ending, slips: &[String]) {
+        if *ending == Ending::Completed && !slips.is_empty() {
+            self.amend("script", VerdictKind::Vacuous, slips.to_vec());
+        }
+    }
+
     /// Adds an obligation of the whole run, and makes the verdict again.
     pub(crate) fn amend(&mut self, name: &'static str, kind: VerdictKind, reasons: Vec<String>) {
         let mut record = std::mem::take(&mut self.record);

@@ -5,7 +5,6 @@ use crate::judge::metric::Metric;
 use crate::judge::observations::{Detour, Observations, RunOptions};
 use crate::judge::outcome::AnyRun;
 use crate::judge::record::Judgement::NotJudged;
-use crate::judge::verdict::VerdictKind;
 use crate::load::names::not_promised;
 use crate::prepare::prepared::{Prepared, delays};
 use crate::protocol::mixed_cluster::summed;
@@ -46,7 +45,9 @@ impl Prepared {
             inspection: options.inspection.clone(),
             ..Monitor::default()
         });
+        let harness = self.harness();
         let (outcome, places) = monitor.settle(|| {
+            harness.watcher().inspect(|watcher| watcher.begin_run());
             monitor.inputs.replace(options.inputs.then(Default::default));
             monitor.work.set(0);
             monitor.packets.replace(options.packets.then(Vec::new));
@@ -63,14 +64,11 @@ impl Prepared {
             (outcome, surroundings.failpoints.take().observed)
         });
 
+        let slips = harness.watcher().map(|watcher| watcher.proven_slips(self.scenario.file.nodes));
+
         let mut run = self.with_limits(self.judged(outcome));
-        if let Some(watcher) = self.harness().watcher() {
-            run.observations.slips = watcher.proven_slips(self.scenario.file.nodes);
-        }
-        // A slip can hide a violation, but takes nothing from one that has happened as expected.
-        if run.summary.ending == Ending::Completed && !run.observations.slips.is_empty() {
-            run.verdict.amend("script", VerdictKind::Vacuous, run.observations.slips.clone());
-        }
+        run.observations.slips = slips.unwrap_or_default();
+        run.verdict.note_slips(&run.summary.ending, &run.observations.slips);
         run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.has_used_snapshot = monitor.has_used_snapshot.get();
         run.observations.cold_starts = monitor.cold_starts.take();

@@ -163,7 +163,7 @@ impl Total {
         let interrupted = u128::from(self.count) < asked.count() && !self.stopped;
         let mut failures: Vec<Group> = std::mem::take(&mut self.groups).into_values().collect();
         failures.sort_by(|a, b| (a.shortest_steps, &a.cause).cmp(&(b.shortest_steps, &b.cause)));
-        let (verdict, reasons) = self.verdict(&failures, asked, expect);
+        let record = self.record(&failures, asked, expect);
         let reached = expect.reaches.iter().map(ToString::to_string).zip(self.reached).collect();
         for (waiver, seeds) in self.waived_in_seeds {
             self.waived.push(format!("in {}, {}", count(seeds, "seed"), waiver.line(TIME_LIMITS)));
@@ -189,8 +189,9 @@ impl Total {
             reached,
             twice: self.twice,
             digest: self.digest.to_string(),
-            verdict,
-            reasons,
+            verdict: record.kind(),
+            reasons: record.reasons(),
+            record,
             waived: self.waived,
             sometimes: self.sometimes,
         }

@@ -1,13 +1,23 @@
 //! The verdict on a sweep. It combines the worst result of a seed with everything that no seed showed.
 
-use super::{Group, Total};
+use super::{Group, SweepReport, Total};
 use crate::outcomes::Shown;
 use crate::repeat::Repeated;
 use splitbrain_scenario::{Expect, Judgement, Record, SeedRange, Subject, VerdictKind, true_at_start};
 
+impl SweepReport {
+    /// Adds the slips of a script, and makes the verdict again.
+    pub fn note_slips(&mut self, slips: Vec<String>) {
+        if !slips.is_empty() {
+            self.record.add(Subject::Run, "script", Judgement::giving(VerdictKind::Vacuous), slips);
+            (self.verdict, self.reasons) = (self.record.kind(), self.record.reasons());
+        }
+    }
+}
+
 impl Total {
-    /// Returns the verdict on the seeds that were run, and the reasons if it is not a pass.
-    pub(super) fn verdict(&self, failures: &[Group], asked: SeedRange, expect: &Expect) -> (VerdictKind, Vec<String>) {
+    /// Returns the record of the seeds that were run.
+    pub(super) fn record(&self, failures: &[Group], asked: SeedRange, expect: &Expect) -> Record {
         let mut record = Record::default();
         let mut add = |name, kind, reason| _ = record.add(Subject::Run, name, Judgement::giving(kind), [reason]);
         for group in failures.iter().filter(|group| group.kind != VerdictKind::Nondeterministic) {
@@ -33,7 +43,7 @@ impl Total {
         if !interrupted {
             self.missing(expect, &mut record);
         }
-        (record.kind(), record.iter().flat_map(|obligation| obligation.reasons.clone()).collect())
+        record
     }
 
     /// Adds everything that at least one seed should have shown and none did.
