@@ -360,7 +360,7 @@ fn a_profile_shows_its_charts_limits_and_commands() {
         };"##,
     );
     let numbers = ["pictures", "images", "external", "dangling", "limits"].map(|key| found[key].as_u64().unwrap());
-    assert_eq!(numbers, [6, 0, 0, 0, 11], "{found:#}");
+    assert_eq!(numbers, [6, 0, 0, 0, 13], "{found:#}");
     assert_eq!((&found["shown"], &found["overflows"], &found["png"]), (&true.into(), &false.into(), &"PNG".into()));
     let has = |key: &str, text: &str| assert!(found[key].as_str().unwrap().contains(text), "{key}: {found:#}");
     has("first", "crashed nodesat 2");

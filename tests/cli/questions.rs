@@ -131,7 +131,9 @@ fn the_99th_percentile_jumps_when_one_request_in_a_hundred_meets_a_loss() {
     // A request and its reply can be lost, so the jump to the clients' timeout is at 0.5 %.
     let options = "raft --set nodes=5 --vary network.loss=0.001,0.003,0.008,0.01 --measure latency-p99 --at-most 100ms";
     let (found, ran) = ask("target", &[], options);
-    near(&found, &[32.0, 32.0, 520.0, 520.0], 15.0);
+    near(&found[4..], &[32.0, 32.0, 520.0, 520.0], 15.0);
+    // TCP sends a lost packet again after 200 ms.
+    near(&found[..4], &[32.0, 32.0, 232.0, 232.0], 15.0);
     // At 0.3 %, the interval still reaches beyond the jump.
     let sentence = "keeps the target up to 0.1 % and may break it at 0.3 %, and breaks it at 0.8 %";
     assert!(ran.out.contains(sentence), "{}", ran.out);
@@ -158,12 +160,16 @@ fn more_copies_lose_fewer_writes() {
         "faults": [{ "crash": { "at": "5s", "target": ["n2", "n3", "n4"], "disk": "empty", "for": "1s" } }],
         "workload": { "keys": 200, "operations": 300, "mix": { "put": 1 } },
     });
+    let here = folder("question-copies");
+    std::fs::write(here.join("s.json"), scenario.to_string()).unwrap();
     let options = "s.json --vary config.copies=1,2,4 --measure data-loss --statistic mean";
-    let (found, _) = ask("copies", &[("s.json", scenario)], options);
+    let ran = in_folder(&here, &format!("chart --scale 1 --name it {options}"));
+    let found = Vec::from_iter(values(&here, "it").iter().map(|row| row.3));
     // All copies of a key are among 3 of 10 nodes with a probability of 3/10 and 3/45.
     near(&found, &[90.0, 20.0, 0.0], 10.0);
     // A node with an empty disk can still give a later write the version of an earlier one, and so lose it.
     assert!(found[2] < 0.5, "{found:?}");
+    assert!(ran.code == 1 && ran.out.contains("`unique-versions`"), "{}", ran.out);
 }
 
 #[test]
