@@ -24,7 +24,7 @@ fn a_profile_finds_the_limits_that_theory_predicts() {
         &here,
         "profile raft two-phase-commit three-phase-commit --set nodes=5 --seeds 0..4 --scale 1 --json",
     );
-    assert_eq!(ran.code, 0, "{}", ran.err);
+    assert_eq!(ran.code, 1, "three-phase commit is unsafe under partitions: {}", ran.err);
     let found = ran.json();
     assert_eq!(limits(&found, "raft", "crashes")["stops_serving"], 3);
     assert_eq!(limits(&found, "two-phase-commit", "crashes")["stops_serving"], 1);
