@@ -47,7 +47,7 @@ impl World<'_> {
 
         let period = liveness.map(|nodes| {
             let backlog = self.ask_oracle(|oracle| oracle.backlog(&nodes));
-            let disturbed_until = now.max(self.transport.delays_until).max(self.connections_recover_at());
+            let disturbed_until = now.max(self.transport.delays_until()).max(self.connections_recover_at());
             let calm = self.transport.liveness.calm(disturbed_until);
             let serves = |node: NodeId| nodes[node.index()] && self.nodes.oracle().is_voter(node);
             let serving = NodeId::all(self.setup.nodes).map(serves).collect();

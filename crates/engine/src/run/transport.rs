@@ -82,9 +82,10 @@ pub(crate) struct TimedTransport {
     pub disturbed: bool,
     /// Whether a fault has stopped a sync in this step.
     pub has_new_stall: bool,
-    /// The time until which faults that have ended still delay something: a late message, a sync that began on a slow
-    /// disk, or timers on a clock that was put back.
-    pub delays_until: Nanos,
+    /// The time until which faults that have ended still delay a message, or a sync that began on a slow disk.
+    events_late_until: Nanos,
+    /// For each node, the time at which its clock is back at its highest reading. Its timers wait for that.
+    clock_behind_until: Vec<Nanos>,
     /// The longest time that a message takes on a link that is not congested.
     timely_max: Nanos,
     /// Whether a queue has suspended the time limits.
@@ -157,7 +158,8 @@ impl TimedTransport {
             ),
             disturbed: true,
             has_new_stall: false,
-            delays_until: Nanos::ZERO,
+            events_late_until: Nanos::ZERO,
+            clock_behind_until: vec![Nanos::ZERO; count],
             timely_max: network.timely_max(),
             was_congested: false,
             doubts: Doubts::default(),
@@ -241,9 +243,16 @@ impl TimedTransport {
         self.effective.extend(effective);
     }
 
-    /// Notes that a clock has changed. Timers wait longer on a clock that was put back.
-    pub fn note_clock_change(&mut self, now: Nanos, read_before: Nanos, reads: Nanos) {
-        self.delays_until = self.delays_until.max(now + read_before.saturating_sub(reads));
+    /// Notes that a clock has changed. Timers wait longer on a clock that was put back, until it is put forward again.
+    pub fn note_clock_change(&mut self, node: NodeId, now: Nanos, read_before: Nanos, reads: Nanos) {
+        let until = &mut self.clock_behind_until[node.index()];
+        let highest = read_before + until.saturating_sub(now);
+        *until = now + highest.saturating_sub(reads);
+    }
+
+    /// Returns the time until which faults that have ended still delay something.
+    pub fn delays_until(&self) -> Nanos {
+        self.clock_behind_until.iter().copied().fold(self.events_late_until, Nanos::max)
     }
 
     /// Returns whether a timer expires now, without changing it. Its event has left the queue.

@@ -127,7 +127,7 @@ fn touch_clock(world: &mut World, node: NodeId, by: usize, touch: impl FnOnce(&m
     let read_before = world.transport.clocks[node.index()].clock.read(now);
     touch(&mut world.transport.clocks[node.index()], now);
     let reads = world.transport.clocks[node.index()].clock.read(now);
-    world.transport.note_clock_change(now, read_before, reads);
+    world.transport.note_clock_change(node, now, read_before, reads);
     world.cluster.clock_put(node, world.transport.clocks[node.index()].clock);
 
     let moves_timer = world.transport.retime(node, now);
@@ -151,7 +151,7 @@ pub fn set_clock_right(world: &mut World, id: NodeId) {
         wrong.repair(now);
         let clock = wrong.clock;
         world.cluster.clock_put(id, clock);
-        world.transport.note_clock_change(now, clock.read(now), clock.read(now));
+        world.transport.note_clock_change(id, now, clock.read(now), clock.read(now));
         world.transport.retime(id, now);
     }
 }

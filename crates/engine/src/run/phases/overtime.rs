@@ -24,6 +24,9 @@ const PAUSES_PER_LIMIT: u64 = 8;
 /// Overtime lasts at most so many times as long as its limits need. A queue at a link can restart them.
 const PATIENCE: u64 = 3;
 
+/// Overtime waits at most so many base timeouts for the late effects of a fault, such as a clock that was put back.
+const WAIT_MAX: u64 = 50_000;
+
 /// A change of members gets so many turns of its administrator.
 const TURNS: u64 = 16;
 
@@ -42,6 +45,11 @@ impl TimedRun<'_> {
         let Some(bounds) = self.world.setup.strict_bounds.filter(|_| self.needs_overtime()) else {
             return Ending::Completed;
         };
+        let calm = self.world.transport.delays_until().max(self.world.cluster.now);
+        if calm - self.world.cluster.now > bounds.unnoticed * WAIT_MAX {
+            self.is_disturbed_for_good = true;
+            return Ending::Completed;
+        }
         self.end_regular_time();
 
         let world = &mut self.world;
@@ -51,7 +59,7 @@ impl TimedRun<'_> {
         world.transport.was_congested = false;
         world.review_stability();
         for id in &clients {
-            world.perform(*id, ClientAction::BeginAt(world.cluster.now));
+            world.perform(*id, ClientAction::BeginAt(calm));
         }
 
         let ending = self.await_judgement(&bounds, HURRIED_OPERATIONS * clients.len() as u64);

@@ -112,7 +112,7 @@ impl TimedRun<'_> {
     fn come_to_rest(&mut self, began: Nanos) -> Ending {
         let mut survivors = self.recovery.survivors();
         let mut least = Work::left(&mut self.world, &survivors);
-        let disturbed_until = self.world.clients.script_end().max(self.world.transport.delays_until);
+        let disturbed_until = self.world.clients.script_end().max(self.world.transport.delays_until());
         let mut limit = disturbed_until.saturating_sub(began) + least.time_limit(self.world.setup);
         loop {
             self.world.ask_oracle(|oracle| oracle.begin_bound());

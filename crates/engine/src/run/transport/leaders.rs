@@ -32,7 +32,7 @@ impl TimedTransport {
 
     /// Notes that a fault has delayed a message until then.
     pub fn note_late_arrival(&mut self, at: Nanos) {
-        self.delays_until = self.delays_until.max(at);
+        self.events_late_until = self.events_late_until.max(at);
     }
 
     pub fn last_election(&self) -> Option<Nanos> {

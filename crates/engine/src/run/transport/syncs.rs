@@ -27,7 +27,7 @@ impl TimedTransport {
             takes = self.draws.sync(now, node, disk.drawn(), takes);
         }
         if let Some((by, _)) = slow {
-            self.delays_until = self.delays_until.max(now + takes);
+            self.events_late_until = self.events_late_until.max(now + takes);
             self.effective.push(by);
         }
         if let Some(by) = self.active_faults.no_sync_begins(node) {
@@ -62,7 +62,7 @@ impl TimedTransport {
             return;
         }
         if let Some(Blocked { upto, boot, takes }) = self.blocked[node.index()].take() {
-            self.delays_until = self.delays_until.max(now + takes);
+            self.events_late_until = self.events_late_until.max(now + takes);
             self.queue.push(now + takes, Event::Synced { node, upto, boot });
         }
     }
