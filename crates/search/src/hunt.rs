@@ -122,6 +122,8 @@ pub struct Hunt {
     pub undecided: Option<Undecided>,
     /// The planted bugs, each with the number of seeds in which it took effect.
     pub bugs: Vec<(String, u64)>,
+    /// The faults that the user has written, each with the number of seeds in which it had an effect.
+    pub faults: Vec<(String, u64)>,
     /// The assertions that must be true in some run.
     pub sometimes: Sometimes,
     /// The checks and features that the runs have exercised. Complete only if no failure has ended the hunt.
@@ -176,7 +178,9 @@ impl Hunt {
         let is_time_limit = |name: &&str| LIVENESS.iter().any(|limit| limit.name == *name);
         let not_judged = self.exercised.idle_checks().filter(is_time_limit);
         let not_judged = not_judged.map(|name| format!("every run ended before it could judge `{name}`"));
-        self.review.vacuous().cloned().chain(self.sometimes.missed()).chain(not_judged).collect()
+        let idle_faults = self.faults.iter().filter(|(_, seeds)| *seeds == 0);
+        let idle_faults = idle_faults.map(|(fault, _)| format!("the fault `{fault}` had no effect in any seed"));
+        self.review.vacuous().cloned().chain(self.sometimes.missed()).chain(not_judged).chain(idle_faults).collect()
     }
 
     /// Returns whether the hunt passes despite the failure with this index.
@@ -243,10 +247,8 @@ impl Hunt {
             tally.new += u64::from(*count == 1);
         }
 
-        self.bugs.extend(result.bugs.iter().skip(self.bugs.len()).map(|(bug, _)| (bug.clone(), 0)));
-        for ((_, seeds), (_, has_acted)) in self.bugs.iter_mut().zip(&result.bugs) {
-            *seeds += u64::from(*has_acted);
-        }
+        count_seeds(&mut self.bugs, &result.bugs);
+        count_seeds(&mut self.faults, &result.faults);
 
         if let Some(why) = result.undecided {
             tally.undecided += 1;
@@ -275,5 +277,13 @@ impl Hunt {
             self.found.push(Found { seed, after: self.count, drawn, reason, cause, evidence, by_plan });
         }
         self.found[index].by_plan[plan] += 1;
+    }
+}
+
+/// Counts a seed for each bug or fault that has acted in it.
+fn count_seeds(totals: &mut Vec<(String, u64)>, of_seed: &[(String, bool)]) {
+    totals.extend(of_seed.iter().skip(totals.len()).map(|(name, _)| (name.clone(), 0)));
+    for ((_, seeds), (_, has_acted)) in totals.iter_mut().zip(of_seed) {
+        *seeds += u64::from(*has_acted);
     }
 }

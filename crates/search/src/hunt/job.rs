@@ -10,11 +10,11 @@ use splitbrain_core::design::{Usage, Watcher};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::evidence::{Evidence, phrase};
 use splitbrain_core::spec::sometimes::Sometimes;
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::summary::{Ending, FaultCount, Summary};
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::{Signs, quiet_clients};
-use splitbrain_scenario::{Finished, Prepared, Repeat, RunOptions, Twice};
+use splitbrain_scenario::{Finished, Prepared, Repeat, RunOptions, Seeded, Twice};
 
 /// The reason of a failure, and its evidence.
 pub(super) type Failure = (Reason, Evidence);
@@ -78,6 +78,9 @@ pub(super) struct RunResult {
     /// The planted bugs, each with whether it has acted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub bugs: Vec<(String, bool)>,
+    /// The faults that the user has written, each with whether it has had an effect.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<(String, bool)>,
     /// For a failure: the kind of its evidence, and the sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub evidence: Option<(String, String)>,
@@ -151,7 +154,26 @@ impl Job {
             true => drawn.run(self.seed, RunOptions { repeat: Repeat::IfWorthwhile, ..RunOptions::default() }),
             false => drawn.run(self.seed, RunOptions::default()),
         };
-        self.record(&candidates[self.plan].plan, &drawn, failure_of(&drawn, &finished), finished.summary)
+        let faults = self.written_faults(candidates, &finished.summary);
+        let failure = failure_of(&drawn, &finished);
+        let mut record = self.record(&candidates[self.plan].plan, &drawn, failure, finished.summary);
+        record.result.faults = faults;
+        record
+    }
+
+    /// Returns the faults of the user that a run has, each with whether it has had an effect.
+    fn written_faults(&self, candidates: &[Candidate], run: &Summary) -> Vec<(String, bool)> {
+        // Plans replace them, unless the user has chosen one.
+        let Candidate { plan, swarm } = &candidates[self.plan];
+        if plan != OWN && candidates.len() > 1 {
+            return Vec::new();
+        }
+
+        // A known failure can end a run before its faults.
+        let is_cut_short = run.ending != Ending::Completed;
+        let written = run.faults.iter().take(swarm.chosen_faults().start);
+        let outcome = |it: &FaultCount| (it.fault.clone(), it.effective > 0 || it.may_be_missing || is_cut_short);
+        written.map(outcome).collect()
     }
 
     /// Returns what a hunt keeps of the run.
@@ -166,6 +188,7 @@ impl Job {
             undecided: if let Ending::Undecided(why) = run.ending { Some(why) } else { None },
             sometimes: run.sometimes,
             bugs: run.bugs.into_iter().map(|bug| (bug.bug, bug.acted > 0)).collect(),
+            faults: Vec::new(),
             evidence: None,
             coverage: None,
             steps: run.steps,
