@@ -149,6 +149,38 @@ fn what_a_command_cannot_honour_is_no_pass() {
 }
 
 #[test]
+fn what_the_user_wrote_must_act_in_every_command() {
+    let idle_fault =
+        format!("{RAFT}duration: 2s\nfaults: [crash leader at 1s for 1s, crash emitter when Elected x900]");
+    expect(&idle_fault, "hunt s.yaml --seeds 0..3", 5, "had no effect in any seed");
+
+    let idle_bug = format!("{RAFT}duration: 3s\nconfig: {{ bugs: [snapshot-omits-sessions] }}");
+    for command in [
+        "chart s.yaml --vary nodes=3,5 --seeds 0..2",
+        "profile s.yaml --seeds 0..1",
+        "nines s.yaml --mtbf 30d --mttr 4h --precision 50%",
+    ] {
+        expect(&idle_bug, &format!("{command} --scale 1"), 5, "`snapshot-omits-sessions` never took effect");
+    }
+
+    let faulty = format!("{RAFT}duration: 3s\nfaults: [crash n1 at 1s]");
+    expect(&faulty, "profile s.yaml --seeds 0..1 --scale 1", 0, "`faults` is set aside");
+
+    let rare = format!("{RAFT}duration: 1s\nworkload: {{ mix: {{ put: 100000, cas: 1 }} }}");
+    expect(&rare, "run s.yaml", 5, "no client sent `cas`");
+    assert_eq!(outcome_of(&json_of(&rare, "run s.yaml --json"), "put"), "held");
+}
+
+#[test]
+fn a_clock_that_is_right_again_suspends_no_time_limit() {
+    let slow = format!("{SLOW}network: {{ latency: 1ms }}\nfaults: [skew n1 -365d at 1ms for 1s]");
+    expect(&slow, "run s.yaml", 1, "throughput");
+    let to_the_end = "protocol: dynamo\nnodes: 5\nduration: 1s\nfaults: [skew n1 -365d at 1ms]";
+    assert_eq!(outcome_of(&json_of(to_the_end, "run s.yaml --json"), "progress"), "held");
+    expect(&format!("{RAFT}duration: 2s\nfaults: [clock n1 jump -365d at 1ms]"), "run s.yaml", 0, "lasted to the end");
+}
+
+#[test]
 fn a_hunt_refuses_the_limit_in_the_configuration_of_a_program() {
     let program = "protocol: maelstrom\nnodes: 1\nconfig: { workload: echo, bin: /bin/true, availability: 99% }";
     expect(program, "hunt s.yaml", 2, "--set config.availability=null");
@@ -180,6 +212,7 @@ fn a_loss_has_two_readings() {
     assert!(both.contains("raft without TCP"), "{both}");
     assert!(!expect(&format!("{RAFT}transport: messages"), chart, 0, "").contains("over TCP"));
     assert!(!expect(RAFT, "chart s.yaml --vary nodes=3,5 --seeds 0..2 --scale 1", 0, "").contains("over TCP"));
+    expect(&format!("{RAFT}loss: 10%"), "chart s.yaml --timeline --scale 1", 0, "`--set transport=tcp` shows");
     expect(&format!("{RAFT}duration: 3s"), "profile s.yaml --seeds 0..1 --scale 1", 0, "s over TCP");
 }
 

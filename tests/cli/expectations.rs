@@ -28,7 +28,7 @@ fn every_command_keeps_a_fact_that_must_never_occur() {
     for command in COMMANDS {
         let ran = with("never", "raft", &json!({ "at-most": ["Elected x0"] }), command);
         assert_eq!(ran.code, i32::from(!command.starts_with("shrink")), "{command}: {}{}", ran.out, ran.err);
-        assert!(!ran.err.contains("set aside"), "{command}: {}", ran.err);
+        assert!(!ran.err.contains("expectations are set aside"), "{command}: {}", ran.err);
     }
 }
 

@@ -286,7 +286,7 @@ fn two_copies_of_a_shard_and_a_kill_do_no_damage() {
 
     let resumed = run(&place, &format!("{words} --results r"));
     assert!(resumed.err.starts_with("resuming: r has the results of"), "{}", resumed.err);
-    assert!(resumed.out.contains("Every guarantee that was checked held in 60,000 seeds."), "{}", resumed.out);
+    assert!(resumed.out.contains("Every guarantee held in 60,000 seeds."), "{}", resumed.out);
     assert_same(&resumed, &run(&place, &words));
     assert_same(&run(&place, "merge r"), &resumed);
 }

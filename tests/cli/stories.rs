@@ -148,6 +148,7 @@ fn a_leader_that_steps_down_within_its_term_no_longer_leads() {
 #[test]
 fn a_proposal_in_place_of_a_read_shows_that_the_cluster_works() {
     // No decree is decided at first, so the client has nothing to learn.
-    let ran = run("paxos", &["clients=1", "operations=1", r#"mix={"learn":1000,"propose":1}"#], "--verbose");
-    assert_eq!(ran.value("verdict"), "pass", "{}", ran.out);
+    let ran = run("paxos", &["clients=1", "operations=1", r#"mix={"learn":1000,"propose":1}"#], "--json");
+    let reasons = &ran.json()["verdict"]["reasons"];
+    assert_eq!(*reasons, serde_json::json!(["no client sent `learn`, which `workload.mix` names"]));
 }

@@ -186,7 +186,7 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
 }
 
 /// The options and the results of a run are values. These files keep something else per thread.
-const THREAD_LOCALS: [&str; 7] = [
+const THREAD_LOCALS: [&str; 8] = [
     // The step from which planted bugs rest, in a run that only explains another one. The engine cannot reach them.
     "crates/core/src/node/correction.rs",
     // A panic hook has no arguments of ours.
@@ -198,6 +198,8 @@ const THREAD_LOCALS: [&str; 7] = [
     "crates/protocols/stores/src/dynamo/membership.rs",
     // The interpreters, which are expensive to create. Each run gets a new instance of its script.
     "crates/script/src/interpreter.rs",
+    // What a run has used of its script. Properties get nothing of their run that could carry it. Each run clears it.
+    "crates/script/src/review.rs",
     // The core to which the thread is bound.
     "crates/supervisor/src/pin.rs",
 ];

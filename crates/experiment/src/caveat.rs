@@ -8,6 +8,7 @@ use crate::interval::{RUNS_FOR_A_MEAN, RUNS_FOR_A_MEDIAN};
 use crate::judge::amount;
 use crate::load::{Experiment, Point};
 use crate::measure::Measured;
+use crate::readings::leaves_transport_open;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::{Sample, Unit};
 use splitbrain_engine::config::WorkloadConfig;
@@ -30,6 +31,7 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }
     sentences.extend(unseen_violations(experiment, measured));
+    sentences.extend(one_reading_of_loss(experiment));
     for (plot, measured) in experiment.plots().zip(measured.plots()) {
         for sentence in caveats_of_load(plot, measured, experiment.file.controls.is_empty()) {
             if !sentences.contains(&sentence) {
@@ -107,13 +109,14 @@ fn idle_axis(plot: &Experiment, measured: &Measured) -> Option<String> {
 
 /// Names the point at which most runs look safe, although they violate a check.
 fn unseen_violations(experiment: &Experiment, measured: &Measured) -> Option<String> {
-    let points = measured.plots().flat_map(|plot| experiment.points.iter().zip(&plot.violated));
-    let (point, violated) = points.max_by_key(|(_, violated)| violated.len())?;
+    let plots = experiment.plots().zip(measured.plots());
+    let points = plots.flat_map(|(plot, found)| plot.points.iter().zip(&found.violated).map(move |it| (plot, it)));
+    let (plot, (point, violated)) = points.max_by_key(|(_, (_, violated))| violated.len())?;
     let (check, place, all) = (violated.first()?, experiment.place_of(point), experiment.file.seeds.count());
     let count = violated.len();
     Some(if experiment.plots().any(|plot| plot.file.metric.counts_violations()) {
         format!("{place}: under the load of another plot, {count} of {all} runs violate a check, such as `{check}`")
-    } else if !experiment.plots().any(|plot| plot.file.metric.counts_losses()) {
+    } else if !plot.file.metric.counts_losses() {
         format!(
             "{place}: {count} of {all} runs violate a check, such as `{check}`: repair that, or use `expect.except`"
         )
@@ -122,6 +125,13 @@ fn unseen_violations(experiment: &Experiment, measured: &Measured) -> Option<Str
             "{place}: {count} of {all} runs lose no write but violate a check, such as `{check}`: measure `violations`"
         )
     })
+}
+
+/// Says that a timeline, which is one run, has only one reading of its loss.
+fn one_reading_of_loss(experiment: &Experiment) -> Option<String> {
+    let ready = &experiment.points.first().filter(|_| experiment.file.chart == ChartKind::Timeline)?.ready;
+    let has_two = leaves_transport_open(ready) && ready.can_lose_messages() && !experiment.file.has_one_reading;
+    has_two.then(|| "this run loses whole messages: `--set transport=tcp` shows lost packets".to_owned())
 }
 
 /// Names the first point at which the runs form two groups, unless the user has chosen how to combine them.

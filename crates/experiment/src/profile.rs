@@ -18,7 +18,7 @@ use crate::pooled;
 use crate::unmeasured::Unmeasured;
 use crate::workers::workers;
 use serde_json::json;
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::measure::{Sample, Unit};
 use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::observe::liveness::LIVENESS;
@@ -29,7 +29,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
 use splitbrain_results::parallel;
 use splitbrain_scenario::{
-    Prepared, RunOptions, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact,
+    BugTally, Prepared, RunOptions, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact,
 };
 
 /// The percentile of the latency.
@@ -117,6 +117,7 @@ pub struct ProfiledRun {
     pub slip: Option<String>,
     /// Whether a fault has changed anything.
     pub is_affected: bool,
+    bugs: Vec<BugCount>,
     latencies: Latencies,
 }
 
@@ -284,6 +285,14 @@ impl Profile {
         Ok(())
     }
 
+    /// Says why the runs show nothing, if that is so: a script has a slip, or a planted bug has never acted.
+    pub fn vacuity(&self) -> Option<String> {
+        let runs = || self.points.iter().flat_map(|point| &point.runs);
+        let mut bugs = BugTally::default();
+        runs().for_each(|run| bugs.add(&run.bugs));
+        runs().find_map(|run| run.slip.clone()).or_else(|| bugs.idle_bug())
+    }
+
     /// Returns the points of a subject under a stress, by level.
     pub fn curve(&self, subject: usize, stress: Stress) -> impl Iterator<Item = &ProfilePoint> {
         self.points.iter().filter(move |point| point.subject == subject && point.stress == stress)
@@ -383,6 +392,7 @@ impl Profile {
             _ => finished.observations.requests.latencies(),
         };
         let slip = finished.proven_slip().map(str::to_owned);
-        ProfiledRun { seed, samples, violates, misses, is_undecided, slip, is_affected, latencies }
+        let bugs = finished.summary.bugs;
+        ProfiledRun { seed, samples, violates, misses, is_undecided, slip, is_affected, bugs, latencies }
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the reasons why a chart shows nothing, and says what it needs.
 //!
-//! Samples do not say whether a run had a leader or a fault, so runs are repeated until one has. For a chart that shows
-//! something, this is usually the first one of each series.
+//! Samples do not say whether a run had a leader, a fault or an active bug, so runs are repeated until one has. For a
+//! chart that shows something, this is usually the first one of each series.
 
 use crate::Metric;
 use crate::load::{Experiment, Point};
@@ -10,7 +10,7 @@ use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::interrupt;
-use splitbrain_scenario::RunOptions;
+use splitbrain_scenario::{BugTally, RunOptions};
 
 /// A reason why a series says nothing about its question.
 #[derive(Clone, Debug)]
@@ -84,6 +84,7 @@ struct Seen {
     has_leader: bool,
     /// The faults by their index in the scenario.
     faults: SortedMap<usize, SeenFault>,
+    bugs: BugTally,
 }
 
 #[derive(Default)]
@@ -124,6 +125,7 @@ impl Seen {
         let is_cut_short = matches!(summary.ending, Ending::Violated(_));
         self.has_run = true;
         self.has_leader |= is_cut_short || summary.leaderless_since != Some(Nanos::ZERO);
+        self.bugs.add(&summary.bugs);
 
         for (place, count) in summary.faults.iter().enumerate() {
             let fault = self.faults.entry(place).or_default();
@@ -152,6 +154,6 @@ impl Seen {
                 format!("the fault `{headline}` never occurs: its trigger and its target must exist before `run.for`")
             }
         };
-        idle.map(reason).collect()
+        idle.map(reason).chain(self.bugs.idle_bug()).collect()
     }
 }

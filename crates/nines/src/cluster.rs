@@ -16,9 +16,10 @@ use splitbrain_registry::Entry;
 use splitbrain_results::parallel;
 use splitbrain_scenario::failures::{Part, PartKind};
 use splitbrain_scenario::{
-    Problem, RunConfig, RunOptions, Scenario, ScenarioError, ScenarioFile, Seed, forbidden_fact,
+    BugTally, Problem, RunConfig, RunOptions, Scenario, ScenarioError, ScenarioFile, Seed, forbidden_fact,
 };
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 /// Why a measurement has no result.
 #[derive(Debug)]
@@ -90,6 +91,7 @@ pub struct Cluster {
     pub(crate) quorums: Vec<Need>,
     pub(crate) base_timeout: f64,
     pub(crate) rate: f64,
+    bugs: Mutex<BugTally>,
     runs: AtomicU64,
     steps: AtomicU64,
 }
@@ -147,6 +149,7 @@ impl Cluster {
             quorums: ready.quorums(),
             base_timeout: seconds(ready.base_timeout()),
             rate: 1000.0 / seconds(rate.time_of(1000)),
+            bugs: Mutex::default(),
             runs: AtomicU64::new(0),
             steps: AtomicU64::new(0),
             entry,
@@ -182,6 +185,11 @@ impl Cluster {
             PartKind::Link(_) => false,
         };
         NodeId::all(self.members).filter(|node| !self.parts.iter().any(|part| stops(part, *node))).collect()
+    }
+
+    /// Returns a sentence about a planted bug that has acted in no run so far.
+    pub fn idle_bug(&self) -> Option<String> {
+        self.bugs.lock().unwrap_or_else(PoisonError::into_inner).idle_bug()
     }
 
     /// Returns the number of runs so far.
@@ -236,6 +244,7 @@ impl Cluster {
 
         let (summary, mut observations) = (finished.summary, finished.observations);
         let steps = summary.steps + observations.requests.rows.len() as u64;
+        self.bugs.lock().unwrap_or_else(PoisonError::into_inner).add(&summary.bugs);
         self.runs.fetch_add(1, Ordering::Relaxed);
         self.steps.fetch_add(steps, Ordering::Relaxed);
 

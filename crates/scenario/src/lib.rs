@@ -27,7 +27,7 @@ pub use judge::metric;
 pub use judge::observations::{Detour, Observations, Outdated, REPEAT_EVERY, Repeat, RunOptions};
 pub use judge::outcome::{Difference, Divergence, Finished, Twice};
 pub use judge::record::{Judgement, Obligation, Record, Subject};
-pub use judge::vacuous::true_at_start;
+pub use judge::vacuous::{BugTally, true_at_start};
 pub use judge::verdict::{Verdict, VerdictKind};
 pub use judge::waiver::{TIME_LIMITS, Waiver};
 pub use load::aliases::{full_path, own_options, second_meaning, with_usual_keys};

@@ -140,9 +140,14 @@ fn draw_all(
     if let Some(page) = &outputs.page {
         write_page(&gallery, page, args.json)?;
     }
+    Ok(verdict_on(inputs, verdicts).exit_code())
+}
+
+/// Returns the worst of the verdicts on the charts, or that on the slips of their scripts.
+fn verdict_on(inputs: &[Input], verdicts: Vec<VerdictKind>) -> VerdictKind {
     let worst = verdicts.into_iter().max_by_key(|kind| kind.badness()).unwrap_or(VerdictKind::Pass);
     let first_points = inputs.iter().flat_map(|input| &input.experiment.points).filter(|point| point.x == 0);
-    Ok(review_measurement(worst, first_points.map(|point| &*point.ready)).exit_code())
+    review_measurement(worst, first_points.map(|point| &*point.ready))
 }
 
 /// Writes the scenario of the run that has stopped a chart, and prints the command that repeats it.

@@ -59,7 +59,11 @@ pub(crate) fn run(catalog: &Catalog, args: &NinesArgs, quiet: bool) -> Result<u8
     report(&layouts, &written, args)?;
 
     let is_sound = |Layout { nines, .. }: &Layout| nines.is_precise && nines.rows.iter().all(|row| row.is_steady);
-    let verdict = if layouts.iter().all(is_sound) { VerdictKind::Pass } else { VerdictKind::Undecided };
+    let mut verdict = if layouts.iter().all(is_sound) { VerdictKind::Pass } else { VerdictKind::Undecided };
+    if let Some(why) = layouts.iter().find_map(|layout| layout.cluster.idle_bug()) {
+        say(&format!("vacuous: {why}"));
+        verdict = std::cmp::max_by_key(verdict, VerdictKind::Vacuous, |kind| kind.badness());
+    }
     let load =
         |Layout { cluster, .. }: &Layout| find(catalog.entries, &cluster.scenario)?.load(cluster.scenario.clone());
     let measured = layouts.iter().map(load).collect::<Result<Vec<_>, _>>()?;

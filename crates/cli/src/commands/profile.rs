@@ -27,6 +27,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
         let ready = find(catalog.entries, scenario)?.load(scenario.clone())?;
         ready.try_start(catalog.progress)?;
         set_aside::refuse_in_measurement(catalog, scenario)?;
+        set_aside::warn_of_faults(scenario, "`profile` tries one kind of fault at a time");
         as_written.push(ready);
     }
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario, is_twin: false }).collect();
@@ -69,14 +70,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
         print(&profiled::text(&profile, &written[..1]))?;
         print(&Sheet::line("", "next to it are its pictures as SVG and PNG, and its numbers as CSV\n"))?;
     }
-    if let Some(slip) = slip(&profile) {
-        say(&format!("vacuous: {slip}"));
+    if let Some(why) = profile.vacuity() {
+        say(&format!("vacuous: {why}"));
     }
     Ok(review_measurement(verdict(&profile), as_written.iter().map(Box::as_ref)).exit_code())
-}
-
-fn slip(profile: &Profile) -> Option<&str> {
-    profile.points.iter().flat_map(|point| &point.runs).find_map(|run| run.slip.as_deref())
 }
 
 fn claim_files(folder: &Path) -> Result<Vec<Destination>, Failure> {
@@ -98,7 +95,7 @@ fn verdict(profile: &Profile) -> VerdictKind {
         VerdictKind::Violated
     } else if runs().any(|run| run.is_undecided) {
         VerdictKind::Undecided
-    } else if slip(profile).is_some() || healthy.any(|point| point.estimate(Gauge::Availability).is_none()) {
+    } else if profile.vacuity().is_some() || healthy.any(|point| point.estimate(Gauge::Availability).is_none()) {
         VerdictKind::Vacuous
     } else {
         VerdictKind::Pass

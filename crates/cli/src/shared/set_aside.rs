@@ -1,4 +1,4 @@
-//! The expectations of a scenario that a command cannot check.
+//! The expectations of a scenario that a command cannot check, and the faults that it replaces.
 
 use crate::shared::catalog::Catalog;
 use crate::shared::output::warn_once;
@@ -53,5 +53,13 @@ pub(crate) fn warn(origin: &str, written: &Expect, kept: &Expect, reason: &str) 
     let missing = written.set_aside(kept);
     if !missing.is_empty() {
         warn_once(format!("{origin}: these expectations are set aside, because {reason}: {}", missing.join(", ")));
+    }
+}
+
+/// Says that a command replaces the faults of a scenario with its own.
+pub(crate) fn warn_of_faults(scenario: &Scenario, reason: &str) {
+    let keys = [("`faults`", scenario.has_faults()), ("`plan`", scenario.file.plan.is_some())];
+    for (key, _) in keys.iter().filter(|(_, is_given)| *is_given) {
+        warn_once(format!("{}: {key} is set aside, because {reason}", scenario.origin));
     }
 }

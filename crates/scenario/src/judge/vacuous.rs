@@ -4,8 +4,9 @@ use crate::file::expect::{Expect, STRICTER};
 use crate::judge::record::{Judgement, Record, Subject};
 use crate::judge::verdict::VerdictKind;
 use crate::judge::waiver::Waiver;
+use crate::protocol::mixed_cluster::summed;
 use serde_json::json;
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::pattern::{Pattern, times};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use std::ops::Range;
@@ -28,6 +29,23 @@ pub fn true_at_start(pattern: &Pattern) -> String {
     format!(
         "`{pattern}` is always reached when the nodes start: expected a fact that depends on what happens in the run"
     )
+}
+
+/// The planted bugs of some runs, each with how often it has acted in all of them.
+#[derive(Clone, Debug, Default)]
+pub struct BugTally(Vec<BugCount>);
+
+impl BugTally {
+    /// Adds the bugs of a run.
+    pub fn add(&mut self, bugs: &[BugCount]) {
+        self.0 = summed(std::mem::take(&mut self.0).into_iter().chain(bugs.iter().cloned()));
+    }
+
+    /// Returns a sentence about a bug that has changed no run. The runs then show only the correct protocol.
+    pub fn idle_bug(&self) -> Option<String> {
+        let idle = self.0.iter().find(|count| count.acted == 0)?;
+        Some(format!("the planted bug `{}` never took effect in any run", idle.bug))
+    }
 }
 
 /// Iterates over the planted bugs that changed nothing, each with a sentence about that.

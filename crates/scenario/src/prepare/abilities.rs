@@ -160,18 +160,12 @@ fn unsupported(name: &str, harness: &Harness) -> String {
 
 /// Finds an operation in the user's mix for which clients would send another one.
 pub(crate) fn replaced_operation(scenario: &Scenario, harness: &Harness) -> Option<Problem> {
-    // A swarm draws its mix from all operations, and the plain workload is not the user's either.
-    let is_of_search = scenario.drawn.is_some() || scenario.is_variant || scenario.file.is_generated();
-    let mix = &scenario.file.workload.mix;
-    if is_of_search || scenario.has_plain_workload() || mix.is_empty() {
-        return None;
-    }
+    scenario.written_operations().next()?;
     if let Some(setting) = harness.abilities.operations_chosen_by {
         return Some(Problem::at("workload.mix", format!("`{setting}` chooses the operations: remove the mix")));
     }
 
-    let is_in_mix = |name: &&&str| mix.get(**name).is_some_and(|weight| *weight > 0);
-    let name = harness.abilities.unsupported.iter().find(is_in_mix)?;
+    let name = scenario.written_operations().find(|name| harness.abilities.unsupported.contains(name))?;
     Some(Problem::at(format!("workload.mix.{name}"), unsupported(name, harness)))
 }
 

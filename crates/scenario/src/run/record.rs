@@ -141,6 +141,14 @@ impl Prepared {
             record.require(Subject::Operation, "workload.script", is_lost.then(|| why.to_owned()));
         }
 
+        // A script and a schedule have their own operations.
+        let uses_mix = self.script.is_none() && self.schedule.is_none();
+        for name in self.scenario.written_operations().filter(|_| uses_mix) {
+            let is_sent = requests.rows.iter().any(|request| request.kind == name);
+            let why = || format!("no client sent `{name}`, which `workload.mix` names");
+            record.require(Subject::Operation, name.to_owned(), (!is_sent).then(why));
+        }
+
         // A scenario that names its checks or its facts has said what it wants to test.
         let wants_all = expect.holds == ["all"] && expect.reaches.is_empty() && expect.at_most.is_empty();
         if harness.abilities.is_unattended && wants_all {

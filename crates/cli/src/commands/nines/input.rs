@@ -53,13 +53,11 @@ fn name(scenario: &Scenario, all: &[Scenario], varied: &[String]) -> String {
 }
 
 fn say_what_is_replaced(scenario @ Scenario { origin, file, .. }: &Scenario) {
-    let keys = [
-        ("`faults`", scenario.has_faults()),
-        ("`plan`", file.plan.is_some()),
-        ("`disk.budget`", file.disk.budget.is_some()),
-        ("`seeds`", file.seeds.is_some()),
-    ];
+    const REASON: &str = "`nines` draws its incidents from `failures`";
+
+    set_aside::warn_of_faults(scenario, REASON);
+    let keys = [("`disk.budget`", file.disk.budget.is_some()), ("`seeds`", file.seeds.is_some())];
     for (key, _) in keys.iter().filter(|(_, is_given)| *is_given) {
-        warn_once(format!("{origin}: {key} is set aside, because `nines` draws its incidents from `failures`"));
+        warn_once(format!("{origin}: {key} is set aside, because {REASON}"));
     }
 }

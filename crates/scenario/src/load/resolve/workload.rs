@@ -49,6 +49,15 @@ impl Scenario {
         self.before_plain.is_some()
     }
 
+    /// Iterates over the operations that the user has put into the mix.
+    pub(crate) fn written_operations(&self) -> impl Iterator<Item = &str> {
+        // A swarm draws its mix from all operations, and the plain workload is not the user's either.
+        let is_of_search = self.drawn.is_some() || self.is_variant || self.file.is_generated();
+        let is_written = !is_of_search && !self.has_plain_workload();
+        let mix = self.file.workload.mix.iter();
+        mix.filter(move |(_, weight)| is_written && **weight > 0).map(|(name, _)| name.as_str())
+    }
+
     /// Returns whether a fault changes the members.
     pub fn changes_members(&self) -> bool {
         self.file.faults.iter().any(changes_members)
