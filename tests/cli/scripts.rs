@@ -120,7 +120,10 @@ fn requests_give_an_actor_availability_and_nines() {
     let shares =
         Vec::from_iter(table.lines().skip(1).map(|row| row.split(',').nth(column).unwrap().parse::<f64>().unwrap()));
     // Its own scenario takes the stock down for one of the eight measured seconds.
-    assert!((0.85..0.95).contains(&shares[0]) && shares[1] < 0.5, "{table}");
+    let (over_tcp, without_tcp) = shares.split_at(2);
+    assert!((0.85..0.95).contains(&without_tcp[0]) && without_tcp[1] < 0.5, "{table}");
+    // TCP must also connect again.
+    assert!((0.75..without_tcp[0]).contains(&over_tcp[0]) && over_tcp[1] < 0.5, "{table}");
     expect_in(
         &folder,
         "chart s.js --vary loss=0,0.1 --measure messages --seeds 0..2 --scale 1 -v",
