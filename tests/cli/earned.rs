@@ -153,6 +153,9 @@ fn what_the_user_wrote_must_act_in_every_command() {
     let idle_fault =
         format!("{RAFT}duration: 2s\nfaults: [crash leader at 1s for 1s, crash emitter when Elected x900]");
     expect(&idle_fault, "hunt s.yaml --seeds 0..3", 5, "had no effect in any seed");
+    let idle_check = "hunt s.yaml --seeds 0..3 --set config.snapshot_every=null";
+    let named = format!("{RAFT}expect: {{ holds: [all, snapshot-is-committed] }}");
+    expect(&named, idle_check, 5, "`snapshot-is-committed` was never checked");
 
     let idle_bug = format!("{RAFT}duration: 3s\nconfig: {{ bugs: [snapshot-omits-sessions] }}");
     for command in [

@@ -170,17 +170,23 @@ pub struct Hunt {
     pub usage: Usage,
     /// What that says about a pass. Empty if a failure has ended the hunt.
     pub review: Review,
+    /// A sentence about each further thing that the scenario asks for, and that no run has judged.
+    pub not_judged: Vec<String>,
 }
 
 impl Hunt {
     /// Returns the reasons why a hunt without a failure shows nothing.
     pub fn missing(&self) -> Vec<String> {
         let is_time_limit = |name: &&str| LIVENESS.iter().any(|limit| limit.name == *name);
-        let not_judged = self.exercised.idle_checks().filter(is_time_limit);
-        let not_judged = not_judged.map(|name| format!("every run ended before it could judge `{name}`"));
-        let idle_faults = self.faults.iter().filter(|(_, seeds)| *seeds == 0);
-        let idle_faults = idle_faults.map(|(fault, _)| format!("the fault `{fault}` had no effect in any seed"));
-        self.review.vacuous().cloned().chain(self.sometimes.missed()).chain(not_judged).chain(idle_faults).collect()
+        let mut missing = Vec::from_iter(self.review.vacuous().cloned().chain(self.sometimes.missed()));
+        for name in self.exercised.idle_checks().filter(is_time_limit) {
+            missing.push(format!("every run ended before it could judge `{name}`"));
+        }
+        for (fault, _) in self.faults.iter().filter(|(_, seeds)| *seeds == 0) {
+            missing.push(format!("the fault `{fault}` had no effect in any seed"));
+        }
+        missing.extend(self.not_judged.iter().cloned());
+        missing
     }
 
     /// Returns whether the hunt passes despite the failure with this index.

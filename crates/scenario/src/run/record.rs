@@ -8,13 +8,18 @@ use crate::judge::waiver::{TIME_LIMITS, Waiver};
 use crate::load::names::not_promised;
 use crate::prepare::prepared::Prepared;
 use crate::protocol::plan::WALK;
+use crate::swarm::exercised::Exercised;
 use serde_json::json;
 use splitbrain_core::node::{Chance, Harness};
+use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::checks::WRITES_SURVIVE;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::requests::{Outcome, Requests};
 use splitbrain_engine::observe::summary::{Ending, NotJudged, Summary};
 use std::ops::Range;
+
+const UNATTENDED: &str = "nothing calls the servers, and they have no assertions: add `config.driver` or \
+                          `config.tests`, or test only `expect.holds: [keeps-running]`";
 
 impl Prepared {
     /// Returns a record with the waivers that apply to every seed.
@@ -100,6 +105,27 @@ impl Prepared {
         record
     }
 
+    /// Returns what the scenario asks for, and no run of a hunt has judged.
+    pub fn missed_by_hunt(&self, exercised: &Exercised, assertions: &Sometimes) -> Vec<String> {
+        let expect = &self.scenario.file.expect;
+        let named = expect.holds.iter().filter(|name| *name != "all" && !expect.except.contains(name));
+        let unchecked = named.filter(|name| !exercised.has_checked(name));
+
+        let mut missed = Vec::from_iter(unchecked.map(|name| format!("`{name}` was never checked in any seed")));
+        if self.needs_assertions(&self.harness()) && assertions.is_empty() {
+            missed.push(UNATTENDED.to_owned());
+        }
+        missed
+    }
+
+    /// Returns whether only their own assertions can test the servers.
+    fn needs_assertions(&self, harness: &Harness) -> bool {
+        // A scenario that names its checks or its facts has said what it wants to test.
+        let expect = &self.scenario.file.expect;
+        let wants_all = expect.holds == ["all"] && expect.reaches.is_empty() && expect.at_most.is_empty();
+        harness.abilities.is_unattended && wants_all
+    }
+
     /// Notes what a complete run has not got to.
     fn note_time_limits(&self, record: &mut Record, not_judged: &NotJudged) {
         let expect = &self.scenario.file.expect;
@@ -149,12 +175,9 @@ impl Prepared {
             record.require(Subject::Operation, name.to_owned(), (!is_sent).then(why));
         }
 
-        // A scenario that names its checks or its facts has said what it wants to test.
-        let wants_all = expect.holds == ["all"] && expect.reaches.is_empty() && expect.at_most.is_empty();
-        if harness.abilities.is_unattended && wants_all {
-            let why = "nothing calls the servers, and they have no assertions: add `config.driver` or `config.tests`, \
-                       or test only `expect.holds: [keeps-running]`";
-            record.require(Subject::Operation, "config.driver", summary.sometimes.is_empty().then(|| why.to_owned()));
+        if self.needs_assertions(harness) {
+            let missed = summary.sometimes.is_empty().then(|| UNATTENDED.to_owned());
+            record.require(Subject::Operation, "config.driver", missed);
         }
 
         // Variants have other faults than those for which the limit was chosen.
