@@ -265,8 +265,13 @@ fn a_power_failure_is_not_blamed_if_a_kill_is_enough() {
 #[ignore = "needs a C compiler and namespaces"]
 fn the_report_names_only_operations_that_the_driver_has() {
     let workload = json!({ "rate": 20, "mix": { "get": 1, "cas": 1, "delete": 1 } });
-    let changes = json!({ "workload": workload, "faults": [{ "kill": { "at": "2s", "for": "3s", "target": "n1" } }] });
+    let mut changes =
+        json!({ "workload": workload, "faults": [{ "kill": { "at": "2s", "for": "3s", "target": "n1" } }] });
     let line = "run s.json --set workload.deadline=2s --set workload.timeout=3s";
+    ledger("kinds", "", changes.clone()).expect(line, 2, "the driver has no `cas`");
+
+    // A hunt draws its mix from all operations, and writes it into its files.
+    changes["written_by"] = json!({ "version": "0.1.0" });
     let report = ledger("kinds", "", changes).expect(line, 0, "by kind: get");
     assert!(report.contains(" %, put ") && !report.contains(" %, cas "), "{report}");
 }

@@ -230,7 +230,8 @@ fn the_workflow_runs_for_four_nights_in_a_repository_of_others() {
 
     for totals in ["2 hunts with 64 seeds", "3 hunts with 96 seeds"] {
         let (is_green, report, archives) = runner.next_night();
-        assert!(is_green && report.contains(totals) && report.contains("\nongoing    ") && archives == 0, "{report}");
+        assert!(report.contains(totals) && report.contains("\nongoing    ") && archives == 0, "{report}");
+        assert!(!is_green, "nobody has fixed or accepted the failure: {report}");
     }
 
     shell(&project, &format!("cc -g -DREGRESSION -o store store.c && {COMMIT}"));

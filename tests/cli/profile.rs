@@ -32,7 +32,8 @@ fn a_profile_finds_the_limits_that_theory_predicts() {
     // With syncs of 100 ms, every request is still answered before its timeout.
     assert!(limits(&found, "raft", "slow-disks")["stops_serving"].as_u64() > Some(100), "{found:#}");
 
-    let is_safe = |row: &Value| row["scenario"] == "three-phase-commit" || row["stops_being_safe"].is_null();
+    let may_split = |row: &Value| row["scenario"].as_str().unwrap().starts_with("three-phase-commit");
+    let is_safe = |row: &Value| may_split(row) || row["stops_being_safe"].is_null();
     assert!(found["limits"].as_array().unwrap().iter().all(is_safe), "{found:#}");
     let split = limits(&found, "three-phase-commit", "partitions");
     let again = repeat(&here, split["repeat"].as_str().expect("a partition makes three-phase commit unsafe"));
