@@ -8,7 +8,6 @@ use crate::judge::waiver::{TIME_LIMITS, Waiver};
 use crate::load::names::not_promised;
 use crate::prepare::prepared::Prepared;
 use crate::protocol::plan::WALK;
-use crate::swarm::exercised::Exercised;
 use serde_json::json;
 use splitbrain_core::node::{Chance, Harness};
 use splitbrain_core::spec::sometimes::Sometimes;
@@ -106,10 +105,10 @@ impl Prepared {
     }
 
     /// Returns what the scenario asks for, and no run of a hunt has judged.
-    pub fn missed_by_hunt(&self, exercised: &Exercised, assertions: &Sometimes) -> Vec<String> {
+    pub fn missed_by_hunt(&self, was_checked: &dyn Fn(&str) -> bool, assertions: &Sometimes) -> Vec<String> {
         let expect = &self.scenario.file.expect;
         let named = expect.holds.iter().filter(|name| *name != "all" && !expect.except.contains(name));
-        let unchecked = named.filter(|name| !exercised.has_checked(name));
+        let unchecked = named.filter(|name| !was_checked(name));
 
         let mut missed = Vec::from_iter(unchecked.map(|name| format!("`{name}` was never checked in any seed")));
         if self.needs_assertions(&self.harness()) && assertions.is_empty() {
