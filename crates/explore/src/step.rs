@@ -214,6 +214,7 @@ fn context<'a, N: Explorable>(
     effects: &'a mut Vec<Effect<N>>,
 ) -> Context<'a, N> {
     Context::new(StepEnv {
+        steps: 0,
         now_read,
         id,
         nodes: search.nodes,

@@ -236,6 +236,7 @@ struct Bench {
 impl Bench {
     fn step<T>(&mut self, step: impl FnOnce(&mut Context<Sharded>) -> T) -> T {
         step(&mut Context::new(StepEnv {
+            steps: 0,
             now_read: &std::cell::Cell::new(false),
             id: NodeId::new(0),
             nodes: 3,

@@ -3,8 +3,12 @@
 use crate::node::{Choices, DurableShadow, Effect, Nanos, Node, NodeId};
 use std::cell::Cell;
 
-/// The maximum number of effects in one step: a hundred for each node of the largest cluster.
-const EFFECTS_MAX: usize = 1 << 20;
+/// Any step may have so many effects: a hundred for each node of the largest cluster.
+const EFFECTS_OF_ANY_STEP: u64 = 1 << 20;
+
+/// A step may finish what earlier ones have put off, such as all requests of a long outage. It may have so many effects
+/// for each of them.
+const EFFECTS_PER_EARLIER_STEP: u64 = 4;
 
 /// The environment of a node in one step. The engine, the exhaustive search and unit tests create it.
 pub struct StepEnv<'a, N: Node> {
@@ -14,6 +18,8 @@ pub struct StepEnv<'a, N: Node> {
     pub nodes: u32,
     /// The time on the node's own clock.
     pub now: Nanos,
+    /// The number of steps that the run has had.
+    pub steps: u64,
     /// Becomes true when the node reads its clock.
     pub now_read: &'a Cell<bool>,
     /// The configuration of the cluster.
@@ -50,7 +56,8 @@ impl<N: Node> StepEnv<'_, N> {
     #[inline(never)]
     #[track_caller]
     fn grow(&mut self) {
-        assert!(self.effects.len() < EFFECTS_MAX, "{} asks for more than {EFFECTS_MAX} effects in one step", self.id);
+        let most = EFFECTS_OF_ANY_STEP.max(self.steps.saturating_mul(EFFECTS_PER_EARLIER_STEP));
+        assert!((self.effects.len() as u64) < most, "{} asks for more than {most} effects in one step", self.id);
         self.effects.reserve(8);
     }
 }

@@ -56,6 +56,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             id,
             nodes,
             now,
+            steps: cluster.steps,
             now_read: &now_read,
             config: &self.settings.configs[self.members[id.index()].config],
             stable: &mut stable,

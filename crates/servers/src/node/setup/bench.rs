@@ -124,6 +124,7 @@ impl<'a> Bench<'a> {
             id: node,
             nodes: self.configs.len() as u32,
             now: self.now,
+            steps: 0,
             now_read: &Cell::new(false),
             config: &self.configs[node.index()],
             stable: &mut seat.disk,
