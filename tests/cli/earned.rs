@@ -281,3 +281,19 @@ fn a_repeated_read_may_return_the_present_value() {
     let scenario = format!("{RAFT}duration: 5s\nworkload: {{ clients: 8, keys: 1 }}\n{upgrade}");
     expect(&scenario, "sweep s.yaml --seeds 0..20", 0, "pass");
 }
+
+#[test]
+fn a_hunt_is_vacuous_if_no_seed_serves_a_client() {
+    let no_quorum = "protocol: raft\nnodes: 5\nduration: 2s\nfaults: ['crash n1,n2,n3,n4 at 0s']";
+    let hunt = "hunt s.yaml --set plan=calm --set nodes=5 --seeds 0..5";
+    expect(no_quorum, hunt, 5, "in every seed, clients completed no operation");
+    expect(&no_quorum.replace("at 0s", "at 1s"), hunt, 0, "found no failure in 5 seeds");
+}
+
+#[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
+fn a_node_may_apply_a_million_entries_in_one_step() {
+    let long_log = "protocol: raft\nnodes: 1\nduration: 12s\nworkload: { rate: 100000, mix: { put: 1 } }\n\
+                    faults: [reboot n1 at 11s]\nexpect: { holds: [no-panic] }";
+    expect(long_log, "run s.yaml", 0, "n1 leads in term 2");
+}

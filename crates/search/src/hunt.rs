@@ -10,7 +10,7 @@
 //! | `futures` | runs that share their past with a branch of `play` |
 
 use crate::shrink::Reason;
-use job::{Job, RunResult, kind_of};
+use job::{Job, NotJudged, RunResult, kind_of};
 use splitbrain_core::design::{Review, Usage};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
@@ -170,8 +170,8 @@ pub struct Hunt {
     pub usage: Usage,
     /// What that says about a pass. Empty if a failure has ended the hunt.
     pub review: Review,
-    /// A sentence about each further thing that the scenario asks for, and that no run has judged.
-    pub not_judged: Vec<String>,
+    /// What every complete run has left without a judgement. `None` before the first such run.
+    not_judged: Option<Vec<NotJudged>>,
 }
 
 impl Hunt {
@@ -185,7 +185,10 @@ impl Hunt {
         for (fault, _) in self.faults.iter().filter(|(_, seeds)| *seeds == 0) {
             missing.push(format!("the fault `{fault}` had no effect in any seed"));
         }
-        missing.extend(self.not_judged.iter().cloned());
+        // The records would repeat some of those reasons.
+        if missing.is_empty() {
+            missing.extend(self.not_judged.iter().flatten().map(|open| format!("in every seed, {}", open.why)));
+        }
         missing
     }
 
@@ -255,6 +258,10 @@ impl Hunt {
 
         count_seeds(&mut self.bugs, &result.bugs);
         count_seeds(&mut self.faults, &result.faults);
+        if kind.is_none() && result.undecided.is_none() && result.job.schedule.is_none() {
+            let open = self.not_judged.get_or_insert_with(|| result.not_judged.clone());
+            open.retain(|open| result.not_judged.contains(open));
+        }
 
         if let Some(why) = result.undecided {
             tally.undecided += 1;

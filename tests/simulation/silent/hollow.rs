@@ -103,7 +103,7 @@ fn a_named_check_that_is_never_made_is_vacuous() {
         (r#"["election-safety", "one-change-at-a-time"]"#, "one-change-at-a-time"),
     ] {
         let (kind, why) = verdict("raft", 3, &format!(r#"{run}: {{ "holds": {holds} }}"#));
-        assert_eq!((kind, why), (VerdictKind::Vacuous, format!("`{missing}` was never checked in this run")));
+        assert_eq!((kind, why), (VerdictKind::Vacuous, format!("`{missing}` was never checked")));
     }
     let checked = format!(r#"{run}: {{ "holds": ["election-safety", "linearizable"] }}"#);
     assert_eq!(verdict("raft", 3, &checked).0, VerdictKind::Pass);

@@ -120,7 +120,7 @@ pub(crate) fn note_missed_checks(record: &mut Record, summary: &Summary, expect:
     let is_added = |name: &str| has_all && STRICTER.contains(&name);
     let is_named = |name: &&String| *name != "all" && !expect.except.contains(name) && !is_added(name);
     for name in expect.holds.iter().filter(is_named).filter(|name| !was_checked(name)) {
-        record.require(Subject::Check, name.clone(), Some(format!("`{name}` was never checked in this run")));
+        record.require(Subject::Check, name.clone(), Some(format!("`{name}` was never checked")));
     }
     if has_all && !summary.checked.iter().any(|(name, count)| *count > 0 && !ALWAYS.contains(name)) {
         record.require(Subject::Check, "all", Some("none of the checks in `holds` ran".to_owned()));

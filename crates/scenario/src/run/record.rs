@@ -10,7 +10,6 @@ use crate::prepare::prepared::Prepared;
 use crate::protocol::plan::WALK;
 use serde_json::json;
 use splitbrain_core::node::{Chance, Harness};
-use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::checks::WRITES_SURVIVE;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::requests::{Outcome, Requests};
@@ -102,19 +101,6 @@ impl Prepared {
             self.note_clients(&mut record, summary, requests, &harness);
         }
         record
-    }
-
-    /// Returns what the scenario asks for, and no run of a hunt has judged.
-    pub fn missed_by_hunt(&self, was_checked: &dyn Fn(&str) -> bool, assertions: &Sometimes) -> Vec<String> {
-        let expect = &self.scenario.file.expect;
-        let named = expect.holds.iter().filter(|name| *name != "all" && !expect.except.contains(name));
-        let unchecked = named.filter(|name| !was_checked(name));
-
-        let mut missed = Vec::from_iter(unchecked.map(|name| format!("`{name}` was never checked in any seed")));
-        if self.needs_assertions(&self.harness()) && assertions.is_empty() {
-            missed.push(UNATTENDED.to_owned());
-        }
-        missed
     }
 
     /// Returns whether only their own assertions can test the servers.

@@ -150,7 +150,7 @@ impl Strategy for Futures<'_> {
         let finished = drawn.run(self.trunk.seed, RunOptions::default());
         let reason = failed_check(&finished).map(|check| Reason::new(check, ""));
         let failure = reason.map(|reason| (reason, phrase!("{}", finished.verdict.reasons.join("; "))));
-        job.record(self.plan(job.plan), &drawn, failure, finished.summary)
+        job.record(self.plan(job.plan), &drawn, failure, &finished)
     }
 }
 

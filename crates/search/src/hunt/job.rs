@@ -14,7 +14,9 @@ use splitbrain_engine::observe::summary::{Ending, FaultCount, Summary};
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
 use splitbrain_scenario::exercised::{Signs, quiet_clients};
-use splitbrain_scenario::{Finished, Prepared, Repeat, RunOptions, Seeded, Twice};
+use splitbrain_scenario::{
+    Finished, Judgement, Obligation, Prepared, Repeat, RunOptions, Seeded, Subject, Twice, Verdict, VerdictKind,
+};
 
 /// The reason of a failure, and its evidence.
 pub(super) type Failure = (Reason, Evidence);
@@ -81,6 +83,9 @@ pub(super) struct RunResult {
     /// The faults that the user has written, each with whether it has had an effect.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<(String, bool)>,
+    /// What else the scenario asks for, and the run has not judged. A file has only what no earlier run has judged.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_judged: Vec<NotJudged>,
     /// For a failure: the kind of its evidence, and the sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub evidence: Option<(String, String)>,
@@ -97,6 +102,27 @@ pub(super) struct RunResult {
     /// For an exhaustive search: the number of its requests, and what it has covered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explored: Option<(u32, String)>,
+}
+
+/// An obligation that a run has not judged.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(super) struct NotJudged {
+    name: String,
+    pub why: String,
+}
+
+impl NotJudged {
+    /// Leaves out faults and planted bugs, because a hunt counts the seeds in which they have acted.
+    fn of(verdict: &Verdict) -> Vec<NotJudged> {
+        let is_open = |obligation: &&Obligation| {
+            obligation.judgement == Judgement::NotJudged(VerdictKind::Vacuous)
+                && !matches!(obligation.subject, Subject::Fault | Subject::Bug)
+        };
+        let with_reason = |Obligation { name, reasons, .. }: &Obligation| {
+            Some(NotJudged { name: name.to_string(), why: reasons.first()?.clone() })
+        };
+        verdict.record.iter().filter(is_open).filter_map(with_reason).collect()
+    }
 }
 
 impl Job {
@@ -154,15 +180,14 @@ impl Job {
             true => drawn.run(self.seed, RunOptions { repeat: Repeat::IfWorthwhile, ..RunOptions::default() }),
             false => drawn.run(self.seed, RunOptions::default()),
         };
-        let faults = self.written_faults(candidates, &finished.summary);
         let failure = failure_of(&drawn, &finished);
-        let mut record = self.record(&candidates[self.plan].plan, &drawn, failure, finished.summary);
-        record.result.faults = faults;
+        let mut record = self.record(&candidates[self.plan].plan, &drawn, failure, &finished);
+        record.result.faults = self.written_faults(candidates, &finished.summary);
         record
     }
 
     /// Returns the faults of the user that a run has, each with whether it has had an effect.
-    fn written_faults(&self, candidates: &[Candidate], run: &Summary) -> Vec<(String, bool)> {
+    pub fn written_faults(&self, candidates: &[Candidate], run: &Summary) -> Vec<(String, bool)> {
         // Plans replace them, unless the user has chosen one.
         let Candidate { plan, swarm } = &candidates[self.plan];
         if plan != OWN && candidates.len() > 1 {
@@ -177,18 +202,20 @@ impl Job {
     }
 
     /// Returns what a hunt keeps of the run.
-    pub fn record(&self, plan: &str, drawn: &Prepared, found: Option<Failure>, run: Summary) -> Record<RunResult> {
+    pub fn record(&self, plan: &str, drawn: &Prepared, found: Option<Failure>, run: &Finished) -> Record<RunResult> {
+        let Finished { summary: run, verdict, .. } = run;
         let (mut before, mut failure) = (0, None);
         let mut result = RunResult {
             plan: plan.to_owned(),
             job: self.clone(),
             covered: run.covered.situations().map(|next| next - std::mem::replace(&mut before, next)).collect(),
             length: drawn.scenario().file.run.length.min(run.time),
-            signs: Signs::of(drawn, &run),
-            undecided: if let Ending::Undecided(why) = run.ending { Some(why) } else { None },
-            sometimes: run.sometimes,
-            bugs: run.bugs.into_iter().map(|bug| (bug.bug, bug.acted > 0)).collect(),
+            signs: Signs::of(drawn, run),
+            undecided: if let Ending::Undecided(why) = &run.ending { Some(why.clone()) } else { None },
+            sometimes: run.sometimes.clone(),
+            bugs: run.bugs.iter().map(|bug| (bug.bug.clone(), bug.acted > 0)).collect(),
             faults: Vec::new(),
+            not_judged: NotJudged::of(verdict),
             evidence: None,
             coverage: None,
             steps: run.steps,
@@ -197,7 +224,7 @@ impl Job {
             explored: None,
         };
         result.set_failure(&mut failure, found);
-        Record { digest: run.digest, failure, result }
+        Record { digest: run.digest.clone(), failure, result }
     }
 }
 

@@ -124,6 +124,9 @@ impl<'a> Rounds<'a> {
         if let Some(record) = &mut fresh {
             self.hunt.exercised.keep_news(&mut record.result.signs);
             record.result.usage.retain(|used| !self.hunt.usage.contains(used));
+            if let Some(open) = &self.hunt.not_judged {
+                record.result.not_judged.retain(|left| open.contains(left));
+            }
             journal.record(seed, record);
         }
         // Results after a gap do not count, because they would depend on the speed of the threads.

@@ -75,10 +75,6 @@ impl Search<'_> {
             let swarms = swarms(self.candidates);
             let comparisons = hunt.exercised.comparisons(&swarms);
             rayon::scope_fifo(|scope| comparisons.into_iter().for_each(|compare| scope.spawn_fifo(|_| compare())));
-            if let Some(swarm) = swarms.first().filter(|_| hunt.count > 0) {
-                let was_checked = |check: &str| hunt.exercised.has_checked(check);
-                hunt.not_judged = swarm.plain().missed_by_hunt(&was_checked, &hunt.sometimes);
-            }
             // Every run of a script uses its `start`, but the shards of earlier releases do not say so.
             if let Some(plain) = swarms.first().filter(|_| !hunt.usage.is_empty()).map(|swarm| swarm.plain())
                 && let Some(watcher) = plain.harness().watcher()

@@ -89,8 +89,8 @@ impl Servers<'_> {
         // No other run gets to the places of old age, so their pairs could not be tried.
         let is_aging = job.order.as_ref().is_some_and(|order| order.goals.contains(&Goal::Age));
         let mut coverage = if is_aging { Coverage::default() } else { self.coverage_of(&trial, cluster) };
-        let (job, summary) = (trial.job.clone(), trial.finished.summary.clone());
-        let mut record = job.record(self.plan(job.plan), &trial.drawn, None, summary);
+        let mut record = trial.job.record(self.plan(trial.job.plan), &trial.drawn, None, &trial.finished);
+        record.result.faults = trial.job.written_faults(self.candidates, &trial.finished.summary);
 
         let confirmed = self.confirm(&trial, &mut coverage);
         if let Some(failed) = confirmed.or(Some(trial).filter(|trial| trial.failure().is_some())) {
