@@ -297,3 +297,10 @@ fn a_node_may_apply_a_million_entries_in_one_step() {
                     faults: [reboot n1 at 11s]\nexpect: { holds: [no-panic] }";
     expect(long_log, "run s.yaml", 0, "n1 leads in term 2");
 }
+
+#[test]
+fn no_plan_separates_two_nodes_for_good() {
+    let eventual = "protocol: model-store\nnodes: 2\nconfig: { model: eventual }";
+    expect(eventual, "run s.yaml --plan dead-link", 2, "the only path between the nodes");
+    expect(eventual, "validate s.yaml --plan dead-link --set nodes=3", 0, "valid");
+}

@@ -216,6 +216,10 @@ fn check_dead_link(fault: &Fault, config: &dyn Configured, nodes: u32) -> Result
     if config.harness(nodes).administrator.is_some() {
         return Err("the members may become just the two ends of the dead link".to_owned());
     }
+    // Clients would write to both nodes, and neither could ever learn of the other's writes.
+    if nodes < 3 {
+        return Err("the dead link would be the only path between the nodes".to_owned());
+    }
     let needs = config.needs(nodes);
     let is_needed = |end: &&NodeId| needs.iter().any(|need| need.missing(|node| node != **end) > 0);
     let ends = match fault.shape() {
